@@ -39,15 +39,21 @@ defmodule KeysTest do
   @moduletag timeout: 180_000
   @callers callers
 
-  defp cluster(children) do
+  # Each test starts different children on these nodes.
+  setup_all do: %{shared: start_cluster()}
+
+  defp start_cluster do
     cluster = PeerCluster.start([:n2, :n3])
     on_exit(fn -> PeerCluster.stop(cluster) end)
 
-    for node <- cluster.nodes do
-      call(cluster, node, :code, :load_binary, [Callers, ~c"callers.ex", @callers])
-      for child <- children, do: PeerCluster.start_child(cluster, node, child)
-    end
+    for node <- cluster.nodes,
+        do: call(cluster, node, :code, :load_binary, [Callers, ~c"callers.ex", @callers])
 
+    cluster
+  end
+
+  defp start_children(cluster, children) do
+    for node <- cluster.nodes, child <- children, do: PeerCluster.start_child(cluster, node, child)
     {cluster, cluster.nodes}
   end
 
@@ -59,8 +65,8 @@ defmodule KeysTest do
   defp processes(module),
     do: [{Registry, keys: :unique, name: Module.concat(module, Registry)}, supervisor(module)]
 
-  defp ring(module) do
-    {cluster, nodes} = cluster(processes(module) ++ [Module.concat(module, Ring)])
+  defp ring(cluster, module) do
+    {_cluster, nodes} = start_children(cluster, processes(module) ++ [Module.concat(module, Ring)])
     members = [Module.concat([module, Ring, Scope]), :ready]
 
     for node <- nodes,
@@ -72,8 +78,8 @@ defmodule KeysTest do
     {cluster, nodes}
   end
 
-  test "each node has one process of its own for an id, and a call outlasts an idle stop" do
-    {cluster, [a, b]} = cluster(processes(EveryNodeEntity))
+  test "each node has one process of its own for an id, and a call outlasts an idle stop", %{shared: shared} do
+    {cluster, [a, b]} = start_children(shared, processes(EveryNodeEntity))
     started = call(cluster, a, Callers, :at_once, [50, EveryNodeEntity, :start, [1]])
     assert [{:ok, _pid}] = Enum.uniq(started)
     assert call(cluster, a, EveryNodeEntity, :call, [1, {:put, :colour, :red}]) == :ok
@@ -84,7 +90,7 @@ defmodule KeysTest do
   end
 
   test "a :global name has one process, two in a partition, and one again after it" do
-    {cluster, [a, b] = nodes} = cluster([supervisor(GlobalEntity)])
+    {cluster, [a, b] = nodes} = start_children(start_cluster(), [supervisor(GlobalEntity)])
     for node <- nodes, do: :ok = call(cluster, node, :global, :sync, [])
     start = &call(cluster, &1, Callers, :at_once, [10, GlobalEntity, :start, [1]])
     started = nodes |> Enum.map(&Task.async(fn -> start.(&1) end)) |> Task.await_many(:infinity)
@@ -107,8 +113,8 @@ defmodule KeysTest do
     assert colours.(3) in [[:red, :red], [:blue, :blue]]
   end
 
-  test "the work for a key runs on its owner, and what it raises reaches the caller" do
-    {cluster, [a, _b] = nodes} = ring(HashRingLock)
+  test "the work for a key runs on its owner, and what it raises reaches the caller", %{shared: shared} do
+    {cluster, [a, _b] = nodes} = ring(shared, HashRingLock)
     owner = call(cluster, a, HashRingLock.Ring, :owner, [1])
 
     ran =
@@ -120,8 +126,8 @@ defmodule KeysTest do
     assert call(cluster, a, Callers, :raised, failing) == KeyError
   end
 
-  test "a cached value is loaded once for all nodes, until it is deleted or too old" do
-    {cluster, [a, b]} = ring(HashRingCache)
+  test "a cached value is loaded once for all nodes, until it is deleted or too old", %{shared: shared} do
+    {cluster, [a, b]} = ring(shared, HashRingCache)
     load = {:erlang, :make_ref, []}
     loaded = call(cluster, a, Callers, :at_once, [20, HashRingCache, :get, [1, 600_000, load]])
     assert [{:ok, first}] = Enum.uniq(loaded)
@@ -132,8 +138,8 @@ defmodule KeysTest do
     assert length(Enum.uniq([first, second, third])) == 3
   end
 
-  test "one limit holds for a client on all nodes" do
-    {cluster, nodes} = ring(HashRingRateLimit)
+  test "one limit holds for a client on all nodes", %{shared: shared} do
+    {cluster, nodes} = ring(shared, HashRingRateLimit)
     check = [400, HashRingRateLimit, :check, [{10, 0, 0, 1}]]
     results = Enum.flat_map(nodes, &call(cluster, &1, Callers, :at_once, check))
     assert Enum.count(results, &(&1 == :ok)) == 600

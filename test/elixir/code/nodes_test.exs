@@ -1,10 +1,26 @@
 # Tests generated :ra code beyond the partition case, which the generated tests cover.
+
+# Makes the calls for 10,000 items on a node, which costs less than a remote call for each.
+{:module, _name, items, _result} =
+  defmodule Items do
+    def deliver, do: each(&MyApp.RaInventory.deliver(&1, &1, 3))
+
+    # Each order has several items.
+    def reserve, do: each(&MyApp.RaInventory.reserve(div(&1, 4), &1, 1))
+
+    defp each(call) do
+      work = &MyApp.PeerCluster.eventually!(fn -> call.(&1) == :ok end)
+      Stream.run(Task.async_stream(1..10_000, work, max_concurrency: 100, timeout: :infinity))
+    end
+  end
+
 defmodule NodesTest do
   use ExUnit.Case, async: false
 
   alias MyApp.{FollowersOther, PeerCluster, RaftGroupsOther, RaInventory, RaLeader, RaOther}
 
   @moduletag timeout: 120_000
+  @items items
 
   test "a retry after 100,000 other commands and an unknown command leave the state unchanged" do
     apply = fn command, index, state ->
@@ -66,21 +82,14 @@ defmodule NodesTest do
     on_exit(fn -> PeerCluster.stop(cluster) end)
     on = fn cluster, node, m, f, args -> PeerCluster.call(cluster, node, m, f, args, 60_000) end
 
-    ok! = fn cluster, node, f, args ->
-      PeerCluster.eventually!(fn -> on.(cluster, node, RaInventory, f, args) == :ok end)
-    end
-
-    each = fn work ->
-      1..10_000 |> Task.async_stream(work, max_concurrency: 100, timeout: :infinity) |> Stream.run()
-    end
-
     for node <- [a, b, c], do: :ignore = on.(cluster, node, raft, :start, [])
     {:ok, _all, []} = on.(cluster, a, raft, :form, [])
-    each.(&ok!.(cluster, a, :deliver, [&1, &1, 3]))
+    on.(cluster, a, :code, :load_binary, [Items, ~c"items.ex", @items])
+    on.(cluster, b, :code, :load_binary, [Items, ~c"items.ex", @items])
+    PeerCluster.call(cluster, a, Items, :deliver, [], :infinity)
 
-    # Each order has several items.
     cluster = PeerCluster.cut(cluster, [c], [a, b])
-    each.(&ok!.(cluster, b, :reserve, [div(&1, 4), &1, 1]))
+    PeerCluster.call(cluster, b, Items, :reserve, [], :infinity)
     cluster = PeerCluster.heal(cluster)
 
     sync(cluster)
@@ -93,14 +102,14 @@ defmodule NodesTest do
       :ignore = on.(cluster, node, raft, :start, [])
     end
 
-    ok!.(cluster, a, :release, [0])
+    PeerCluster.eventually!(fn -> on.(cluster, a, RaInventory, :release, [0]) == :ok end)
     assert :ok = on.(cluster, a, raft, :add, [d])
     stock = Map.new(1..10_000, &{&1, if(&1 < 4, do: 3, else: 2)})
 
     for node <- cluster.nodes do
       PeerCluster.eventually!(fn ->
-        copy = on.(cluster, node, :ra, :local_query, [{:ra_inventory, node}, &Function.identity/1])
-        match?({:ok, {_index, %{data: %{stock: ^stock}}}, _leader}, copy)
+        copy = on.(cluster, node, :ra, :local_query, [{:ra_inventory, node}, {:maps, :get, [:data]}])
+        match?({:ok, {_index, %{stock: ^stock}}, _leader}, copy)
       end)
     end
   end

@@ -40,21 +40,23 @@ defmodule OtpTest do
   @moduletag timeout: 180_000
   @work work
 
+  setup_all do: start_cluster([:n2, :n3, :n4])
+
+  # A test that cuts or kills nodes has its own, with the tag `names`. The others share a cluster,
+  # and each starts different children on it.
   setup context do
-    directory = Path.join(System.tmp_dir!(), "otp-#{System.pid()}-#{context.line}")
-    three = for i <- 2..4, do: :"n#{i}@127.0.0.#{i}"
-    env = [my_app: [cluster_nodes: three]]
-    cluster = PeerCluster.start(Map.get(context, :names, [:n2, :n3, :n4]), env: env)
+    if context[:names], do: start_cluster(context.names), else: :ok
+  end
+
+  defp start_cluster(names) do
+    env = [my_app: [cluster_nodes: PeerCluster.nodes([:n2, :n3, :n4])]]
+    cluster = PeerCluster.start(names, env: env)
+    on_exit(fn -> PeerCluster.stop(cluster) end)
 
     for node <- cluster.nodes,
         do: {:module, Work} = call(cluster, node, :code, :load_binary, [Work, ~c"work.ex", @work])
 
-    on_exit(fn ->
-      PeerCluster.stop(cluster)
-      File.rm_rf!(directory)
-    end)
-
-    %{cluster: cluster, nodes: cluster.nodes, directory: directory}
+    %{cluster: cluster, nodes: cluster.nodes}
   end
 
   defp call(cluster, node, module, function, arguments),
@@ -102,6 +104,7 @@ defmodule OtpTest do
     assert [] = missing.(cluster, d)
   end
 
+  @tag names: [:n2, :n3, :n4]
   test "each of 10,000 always-on processes runs once after a cut and after a node loss",
        %{cluster: cluster, nodes: [a, b, c] = nodes} do
     alias MyApp.HashRingAlways, as: Ring
@@ -116,7 +119,14 @@ defmodule OtpTest do
     for node <- nodes, child <- children, do: PeerCluster.start_child(cluster, node, child)
     ids = &call(cluster, &1, Registry, :select, [Ring.Registry, [{{:"$1", :_, :_}, [], [:"$1"]}]])
     all = Enum.to_list(Work.ids())
-    once! = &PeerCluster.eventually!(fn -> Enum.sort(Enum.flat_map(&1, ids)) == all end)
+    count = &call(cluster, &1, Registry, :count, [Ring.Registry])
+
+    # Counting is much cheaper than fetching the ids.
+    once! = fn nodes ->
+      PeerCluster.eventually!(fn ->
+        Enum.sum(Enum.map(nodes, count)) == 10_000 and Enum.sort(Enum.flat_map(nodes, ids)) == all
+      end)
+    end
 
     once!.(nodes)
     split = PeerCluster.cut(cluster, [a], [b, c])
@@ -151,7 +161,6 @@ defmodule OtpTest do
     assert call(cluster, b, Registry, :count, [Rooms.Registry]) > 0
   end
 
-  @tag names: []
   test "a slot is free again when it is released, or its process has ended" do
     alias MyApp.SharePerNode, as: Slots
     start_supervised!(Slots)
@@ -162,6 +171,7 @@ defmodule OtpTest do
     assert {:ok, 1} = Slots.take("ann", 1)
   end
 
+  @tag names: [:n2, :n3, :n4]
   test "gossip entries reach all nodes, also after a cut, and disappear with their node",
        %{cluster: cluster, nodes: [a, b, c] = nodes} do
     for node <- [a, b], do: PeerCluster.start_child(cluster, node, GossipOther)
@@ -256,6 +266,7 @@ defmodule OtpTest do
     PeerCluster.eventually!(fn -> Enum.sort(rows.(c)) == Enum.sort(rows.(a)) end)
   end
 
+  @tag names: [:n2, :n3, :n4]
   test ":global: a singleton runs twice in a partition and once after healing", context do
     %{cluster: cluster, nodes: nodes} = context
     for node <- nodes, do: PeerCluster.start_child(cluster, node, GlobalOther)
@@ -289,6 +300,7 @@ defmodule OtpTest do
     PeerCluster.eventually!(fn -> run.() == {:ok, b} end)
   end
 
+  @tag names: [:n2, :n3, :n4]
   test "the quorum is lost and regained, and work is done only with it", context do
     %{cluster: cluster, nodes: [a, b, c] = nodes} = context
     for node <- nodes, do: PeerCluster.start_child(cluster, node, QuorumGuard)
