@@ -6,12 +6,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { after, type TestContext } from 'node:test';
+import test, { after, before, type TestContext } from 'node:test';
 import { type Files, formationIn } from '../support/formation';
 import { freePort } from '../support/free-port';
+import { writeProject } from '../support/lab';
 import { beamEnv, run } from './beam';
 
 const root = mkdtempSync(path.join(tmpdir(), 'netsplit-formation-'));
@@ -71,57 +72,6 @@ function outputOf(t: TestContext, command: string, args: readonly string[], env:
   });
 }
 
-const releases = new Map<string, string>();
-
-/** Builds the project and returns its release folder. Cached, because several cases share one corrected project. */
-function releaseOf(files: Files): string {
-  const key = JSON.stringify(files);
-  const built = releases.get(key);
-  if (built) return built;
-  const source = path.join(root, 'source');
-  rmSync(path.join(source, 'rel'), { recursive: true, force: true });
-  for (const [name, text] of Object.entries(files)) {
-    const file = path.join(source, name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    // Skip unchanged files, because Mix recompiles a file that is rewritten.
-    if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
-  }
-  const release = mkdtempSync(path.join(root, 'release-'));
-  run('mix', ['release', '--quiet', '--path', release], source, { MIX_ENV: 'prod' });
-  releases.set(key, release);
-  return release;
-}
-
-/** Boots the release and connects a second node to it. Returns the second node's output, or the first's if it fails to boot. */
-async function bootAndConnect(t: TestContext, files: Files, address: string): Promise<string> {
-  const release = releaseOf(files);
-  const [deployment] = formationIn(files).deployments;
-  const dials = deployment?.discovery[0]?.dials;
-  assert.ok(dials?.kind === 'known' && deployment?.addressFamily.kind !== 'unknown');
-  const loopback = deployment?.addressFamily.value === 'ipv6' ? '{0,0,0,0,0,0,0,1}' : '{127,0,0,1}';
-  writeFileSync(path.join(root, 'inetrc'), '{lookup, [file]}.\n');
-  const env = (name: string) => ({
-    ...beamEnv,
-    RELEASE_NAME: name,
-    // Loads only the modules that run.
-    RELEASE_MODE: 'interactive',
-    // A separate home per node, as in containers, so that the nodes do not share a cookie file.
-    HOME: mkdtempSync(path.join(root, 'home-')),
-    XDG_CONFIG_HOME: '',
-    POD_IP: address,
-    FLY_PRIVATE_IP: address,
-    ERL_EPMD_PORT: port,
-    ERL_INETRC: path.join(root, 'inetrc'),
-    ERL_CRASH_DUMP_SECONDS: '0',
-    ERL_ZFLAGS: `-start_epmd false -kernel inet_dist_use_interface ${loopback}`,
-  });
-  const port = String(await freePort());
-  await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1,::1'], process.env, /epmd running/);
-  const start = (variables: NodeJS.ProcessEnv, until: RegExp) => outputOf(t, path.join(release, 'bin/shop'), ['start'], variables, until);
-  const booted = await start(env('shop'), /booted/);
-  return booted.includes('booted') ? start({ ...env('peer'), DIAL: `${dials.value.basename}@${address}` }, /connected: \w+\n/) : booted;
-}
-
 const cases = [
   ['short-names', { ...kubernetes, ...script('sname', '$RELEASE_NAME@$POD_IP') }, '127.0.0.1', /Can't set short node name/],
   [
@@ -151,19 +101,69 @@ const correctedFiles = {
   '::1': { 'fly.toml': 'app = "shop"', ...script('name', '$RELEASE_NAME@$FLY_PRIVATE_IP', 'export ERL_AFLAGS="-proto_dist inet6_tcp"') },
 };
 
+/** Builds one release for each `rel` folder in its arguments, beside that folder. */
+const buildReleases = `for rel <- System.argv() do
+  File.rm_rf!("rel")
+  File.cp_r!(rel, "rel")
+  Mix.Task.rerun("release", ["--quiet", "--path", Path.join(Path.dirname(rel), "release")])
+end`;
+
+/** The folders of the project's variants, by the files that they add. */
+const folders = new Map<Files, string>();
+
+before(() => {
+  for (const given of [...cases.map(([, faulty]) => faulty), ...Object.values(correctedFiles)])
+    folders.set(given, writeProject(given, mkdtempSync(path.join(root, 'variant-'))));
+  const rels = [...folders.values()].map((folder) => path.join(folder, 'rel'));
+  run('mix', ['run', '--no-start', '-e', buildReleases, '--', ...rels], writeProject(project, path.join(root, 'source')), {
+    MIX_ENV: 'prod',
+  });
+});
+
+/** Boots the release and connects a second node to it. Returns the second node's output, or the first's if it fails to boot. */
+async function bootAndConnect(t: TestContext, given: Files, address: string): Promise<string> {
+  const release = path.join(folders.get(given)!, 'release');
+  const [deployment] = formationIn({ ...project, ...given }).deployments;
+  const dials = deployment?.discovery[0]?.dials;
+  assert.ok(dials?.kind === 'known' && deployment?.addressFamily.kind !== 'unknown');
+  const loopback = deployment?.addressFamily.value === 'ipv6' ? '{0,0,0,0,0,0,0,1}' : '{127,0,0,1}';
+  writeFileSync(path.join(root, 'inetrc'), '{lookup, [file]}.\n');
+  const env = (name: string) => ({
+    ...beamEnv,
+    RELEASE_NAME: name,
+    // Loads only the modules that run.
+    RELEASE_MODE: 'interactive',
+    // A separate home per node, as in containers, so that the nodes do not share a cookie file.
+    HOME: mkdtempSync(path.join(root, 'home-')),
+    XDG_CONFIG_HOME: '',
+    POD_IP: address,
+    FLY_PRIVATE_IP: address,
+    ERL_EPMD_PORT: port,
+    ERL_INETRC: path.join(root, 'inetrc'),
+    ERL_CRASH_DUMP_SECONDS: '0',
+    ERL_ZFLAGS: `-start_epmd false -kernel inet_dist_use_interface ${loopback}`,
+  });
+  const port = String(await freePort());
+  await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1,::1'], process.env, /epmd running/);
+  const start = (variables: NodeJS.ProcessEnv, until: RegExp) => outputOf(t, path.join(release, 'bin/shop'), ['start'], variables, until);
+  const booted = await start(env('shop'), /booted/);
+  return booted.includes('booted') ? start({ ...env('peer'), DIAL: `${dials.value.basename}@${address}` }, /connected: \w+\n/) : booted;
+}
+
 for (const [id, given, address, failure] of cases) {
-  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release connects only after the advised change`, {
-    timeout: 240_000,
-  }, async (t) => {
-    const faulty = { ...project, ...given };
+  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release does not connect`, { timeout: 240_000 }, async (t) => {
     assert.deepEqual(
-      formationIn(faulty).contradictions.map((each) => each.id),
+      formationIn({ ...project, ...given }).contradictions.map((each) => each.id),
       [id],
     );
-    assert.match(await bootAndConnect(t, faulty, address), failure);
-    const fixed = { ...project, ...correctedFiles[address] };
-    assert.deepEqual(formationIn(fixed).contradictions, []);
-    assert.match(await bootAndConnect(t, fixed, address), /connected: true/);
+    assert.match(await bootAndConnect(t, given, address), failure);
+  });
+}
+
+for (const [address, given] of Object.entries(correctedFiles)) {
+  test(`after the advised changes, the release connects on ${address}`, { timeout: 240_000 }, async (t) => {
+    assert.deepEqual(formationIn({ ...project, ...given }).contradictions, []);
+    assert.match(await bootAndConnect(t, given, address), /connected: true/);
   });
 }
 
