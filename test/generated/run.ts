@@ -5,9 +5,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { outcomeOf } from '../cli/netsplit';
-import { beamEnv } from '../elixir/beam';
+import { noSpinning } from '../elixir/beam';
 import { labEnv, temporaryDirectory } from '../support/lab';
 import { startDrill } from '../support/lab-cli';
+import { quickCompiling } from '../support/quick-compiling';
 import type { Case } from './cases';
 import { checkClaims, type DrillReport } from './claims';
 import { applyEdit, createProject } from './project';
@@ -26,8 +27,8 @@ interface Check {
  */
 export async function runCase(t: TestContext, one: Case, libraries: NodeJS.ProcessEnv, mutants = process.env.MUTANTS): Promise<void> {
   const { root, applications } = await createProject(one);
-  const env = { ...labEnv, ERL_AFLAGS: beamEnv.ERL_AFLAGS, ...libraries, ...(await startServers(t, applications, one.replica)) };
-  const mixEnv = { ...env, ERL_COMPILER_OPTIONS: beamEnv.ERL_COMPILER_OPTIONS, MIX_ENV: 'test' };
+  const env = { ...labEnv, ERL_AFLAGS: noSpinning, ...quickCompiling, ...libraries, ...(await startServers(t, applications, one.replica)) };
+  const mixEnv = { ...env, MIX_ENV: 'test' };
   const all = checksIn(root);
   const checks = all.filter(({ name }) => name.includes(process.env.ONLY ?? ''));
   assert.notEqual(checks.length, 0, 'The case has no such test or drill.');

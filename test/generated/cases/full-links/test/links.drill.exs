@@ -1,6 +1,6 @@
 version 5
 
-alias Shop.{Limiter, Repair, Table, Trace}
+alias Shop.{Guard, Limiter, Repair, Skew, Table, Trace}
 
 defmodule Replica do
   def fetch(key), do: :persistent_term.get(key, :error)
@@ -9,7 +9,7 @@ defmodule Replica do
     do: :persistent_term.put(key, max(fetch(key), {:ok, version, value}))
 end
 
-drill "a full link blocks no table, limit, quorum read or traced call" do
+drill "a full link blocks no table, limit, quorum read, traced call or check" do
   steps timeout: "4m" do
     [a, b, c] = all = Enum.map(nodes(), &node_name/1)
 
@@ -41,6 +41,19 @@ drill "a full link blocks no table, limit, quorum read or traced call" do
     assert node_name(:c) in on(:a, Node.list())
     heal()
     wait_until(on(:c, Table.lookup(:key)) == [{a, 2}])
+
+    # The checks of quorum and skew answer with one full link, and then with two.
+    wait_until(on(:a, :persistent_term.get(:quorum, nil)) == :reached)
+    wait_until(match?({:ok, _offset, _error}, on(:a, Skew.of(b))))
+    cut_link(:a, :b, traffic: true)
+    wait_until(on(:a, Guard.run(fn -> :ran end)) == {:ok, :ran})
+    assert on(:a, Skew.of(b, 200)) == {:error, :timeout}
+
+    cut_link(:a, :c, traffic: true)
+    assert {{:error, {:no_quorum, %{visible: visible}}}, {:messages, []}} = on(:a, trapping())
+    assert visible < 2
+    wait_until(on(:a, :persistent_term.get(:quorum)) == :lost, timeout: "15s")
+    assert b in on(:a, Node.list())
   end
 end
 
@@ -48,4 +61,9 @@ def failure(node, timeout) do
   Trace.call(node, :erlang, :error, [:refused], timeout)
 catch
   :error, reason -> reason
+end
+
+def trapping do
+  Process.flag(:trap_exit, true)
+  {Guard.run(fn -> :ran end), Process.info(self(), :messages)}
 end

@@ -2,7 +2,7 @@ version(5)
 
 alias Shop.Thing
 
-drill "members change without a lost write" do
+drill "members change without a lost write, and a write returns on a full link" do
   steps timeout: "5m" do
     [a, b, c] = Enum.map(nodes(), &node_name/1)
     assert {:error, _not_started} = on(:a, Thing.get(:key))
@@ -44,20 +44,16 @@ drill "members change without a lost write" do
     heal()
     wait_until(on(leader, Thing.get_latest(:price), timeout: "25s") == {:ok, 2})
 
+    # The former leader now follows, so it has to send a write over a link.
+    until_ok(leader, :put, [:colour, :red])
+    cut(leader, traffic: true)
+    assert {:error, _unknown} = on(leader, Thing.put(:colour, :blue), timeout: "25s")
+    assert on(leader, Thing.get(:colour), timeout: "25s") in [{:ok, :red}, {:error, :timeout}]
+    heal()
+
     kill(:a)
     for _again <- 1..2, do: until_ok(:b, :remove, [a])
     assert on(:b, :khepri_cluster.nodes()) == {:ok, [b, c]}
-  end
-end
-
-drill "a write returns on a full link" do
-  steps timeout: "3m" do
-    until_ok(:a, :form, [])
-    for other <- [:b, :c], do: until_ok(other, :join, [node_name(:a)])
-    until_ok(:c, :put, [:key, 1])
-    cut(:c, traffic: true)
-    assert {:error, _unknown} = on(:c, Thing.put(:key, 2), timeout: "25s")
-    assert on(:c, Thing.get(:key), timeout: "25s") in [{:ok, 1}, {:error, :timeout}]
   end
 end
 
