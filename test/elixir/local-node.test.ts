@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
@@ -11,6 +11,8 @@ import { findStartedNode, killStartedNode, markOf } from '../../client/src/clust
 import { codeForOption } from '../../design/code/code';
 import { directory, read, write } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
+import { temporaryDirectory } from '../support/lab';
+import { quickCompiling } from '../support/quick-compiling';
 import { fetchRa, raFolder, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
 import { run } from './beam';
@@ -18,20 +20,24 @@ import { run } from './beam';
 const scripts = path.resolve('client/local-cluster');
 const names = ['a', 'b', 'c'];
 
+const pristine = temporaryDirectory();
+run('mix', ['new', 'shop', '--sup'], pristine);
+
 const stops: (() => unknown)[] = [];
 
 function newProject(t: TestContext): string {
   // Hooks run in this order, and the nodes must stop before their folder is removed.
   t.after(() => Promise.all(stops.splice(0).map((stop) => stop())));
-  const parent = directory(t, {});
-  run('mix', ['new', 'shop', '--sup'], parent);
-  return path.join(parent, 'shop');
+  const cwd = path.join(directory(t, {}), 'shop');
+  cpSync(path.join(pristine, 'shop'), cwd, { recursive: true });
+  return cwd;
 }
 
 /** Starts an epmd of the test's own, and returns a function that starts a node. */
 async function nodesOf(cwd: string, PATH = process.env.PATH) {
   const env = {
     ...process.env,
+    ...quickCompiling,
     PATH,
     CLUSTER_NODES: names.map((name) => `${name}@127.0.0.1`).join(),
     ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none -setcookie test -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}',

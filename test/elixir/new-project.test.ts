@@ -8,12 +8,15 @@ import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, read, write } from '../cli/netsplit';
 import { startDrill } from '../support/lab-cli';
+import { quickCompiling } from '../support/quick-compiling';
 import { fetchRa, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
 import { run } from './beam';
 
-const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd) });
-const mixOnRa = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd), PATH: raPath });
+/** Development and test share one build, so that each project is compiled once. */
+const envIn = (cwd: string) => ({ TMPDIR: path.dirname(cwd), MIX_BUILD_PATH: path.join(cwd, '_build/shared') });
+const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, envIn(cwd));
+const mixOnRa = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { ...envIn(cwd), PATH: raPath });
 
 function newProject(t: TestContext, ...flags: readonly string[]): string {
   const parent = directory(t, {});
@@ -105,6 +108,6 @@ test('decide --code --apply generates an inventory whose drill passes a cut of f
   mixOnRa(cwd, 'test');
   const file = 'test/netsplit/seats.drill.exs';
   const line = read(cwd, file).split('\n').indexOf('  nodes(5)');
-  const drill = await startDrill(cwd, [`${file}:${line}`, '--scenario', 'cut'], { PATH: raPath }).ended;
+  const drill = await startDrill(cwd, [`${file}:${line}`, '--scenario', 'cut'], { PATH: raPath, ...quickCompiling }).ended;
   assert.match(drill.stdout, /passed +cut \((?:\w \w \| \w \w \w|\w \w \w \| \w \w)\)/, drill.stdout + drill.stderr);
 });
