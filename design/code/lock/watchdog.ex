@@ -94,10 +94,20 @@ defmodule MyApp.Thing.Watchdog do
     commands ++ children ++ Enum.flat_map(children, &descendants(&1, []))
   end
 
-  # The parent of a supervised task is its supervisor.
+  # The parent of a supervised task is its supervisor. It has no callers until it begins to run.
   defp started_by?(child, pid) do
     info = Process.info(child, [:parent, :dictionary])
-    info[:parent] == pid or match?([^pid | _], info[:dictionary][:"$callers"])
+
+    case info[:dictionary][:"$callers"] do
+      [^pid | _] -> true
+      nil -> info[:parent] == pid or task_supervisor?(info[:parent])
+      _others -> info[:parent] == pid
+    end
+  end
+
+  defp task_supervisor?(pid) do
+    is_pid(pid) and node(pid) == node() and
+      match?({:supervisor, Task.Supervisor, _}, :proc_lib.translate_initial_call(pid))
   end
 
   defp links(pid) do

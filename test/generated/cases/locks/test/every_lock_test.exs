@@ -34,8 +34,9 @@ for lock <- Application.fetch_env!(:shop, :locks) do
         {:ok, supervisor} = Task.Supervisor.start_link()
 
         work = fn ->
-          task = Task.Supervisor.async(supervisor, Process, :sleep, [:infinity])
-          raise KeyError, term: [task.pid, stubborn()]
+          task = fn -> Task.Supervisor.async(supervisor, Process, :sleep, [:infinity]).pid end
+          # The last task may not have begun to run.
+          raise KeyError, term: [task.(), stubborn(), task.()]
         end
 
         error = assert_raise KeyError, fn -> run(@lock, "tasks", work) end
