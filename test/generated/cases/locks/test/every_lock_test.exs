@@ -39,8 +39,11 @@ for lock <- Application.fetch_env!(:shop, :locks) do
           raise KeyError, term: [task.(), stubborn(), task.()]
         end
 
-        error = assert_raise KeyError, fn -> run(@lock, "tasks", work) end
-        refute Enum.any?(error.term, &Process.alive?/1)
+        for key <- 1..50 do
+          error = assert_raise KeyError, fn -> run(@lock, "tasks #{key}", work) end
+          refute Enum.any?(error.term, &Process.alive?/1)
+        end
+
         assert Process.alive?(supervisor)
         assert Process.info(self(), :trap_exit) == {:trap_exit, false}
       end
