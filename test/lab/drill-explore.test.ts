@@ -110,10 +110,20 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     );
   });
 
-  test('a function that writes through a remote call is a change', async () => {
-    const { result } = await drill(writeProject(shop(['flags'], 'Flags')), '--explore', '--time-budget', '1ms');
+  test('a write through a remote call is a change, and a call is dropped if it hangs, but not if its code loads slowly', async () => {
+    const { result } = await drill(writeProject(shop(['flags', 'tariffs'], 'Flags, Tariffs')), '--explore', '--time-budget', '1ms');
+    assert.deepEqual(result.explored.dropped, [
+      { name: 'Flags.enable_here/1', reason: 'Flags.enable/1 calls it' },
+      { name: 'Tariffs.await_update/0', reason: 'it does not return within 2 s' },
+    ]);
     const roles = callsOf(result).map((call) => call.split('(')[0]);
-    assert.deepEqual(roles.sort(), ['change Flags.enable', 'change Flags.pin', 'change Flags.set', 'read Flags.copies']);
+    assert.deepEqual(roles.sort(), [
+      'change Flags.enable',
+      'change Flags.pin',
+      'change Flags.set',
+      'read Flags.copies',
+      'read Tariffs.zones',
+    ]);
   });
 
   test('skips functions with external effects, and generates the same arguments on every run', async () => {

@@ -6,15 +6,26 @@ defmodule Netsplit.Drill.Evaluation do
   @type t :: {pid, reference}
   @type result :: {:ok, term} | {:error, String.t()} | :timeout
 
+  @max_extensions 4
+
   @doc "Runs the function in a new process, and kills that process on timeout."
   @spec run(function, timeout) :: result
   def run(function, timeout) do
-    {pid, _} = evaluation = start(function)
+    evaluation = start(function)
+    evaluation |> await(timeout) |> kill_on_timeout(evaluation)
+  end
 
-    with :timeout <- await(evaluation, timeout) do
-      Process.exit(pid, :kill)
-      :timeout
-    end
+  @doc """
+  Like `run/2`, but if a node has loaded a module meanwhile, the timeout starts again, up to
+  #{@max_extensions} times. Modules load on first use, which can take seconds on a busy machine.
+  """
+  @spec run_allowing_loads(function, timeout) :: result
+  def run_allowing_loads(function, timeout) do
+    modules = count_modules(timeout)
+    {_, monitor} = evaluation = start(function)
+    result = receive_while_loading(evaluation, timeout, modules, @max_extensions)
+    Process.demonitor(monitor, [:flush])
+    kill_on_timeout(result, evaluation)
   end
 
   @doc "Spawns a process that sends the function's result to the caller, then runs `afterwards`."
@@ -31,15 +42,39 @@ defmodule Netsplit.Drill.Evaluation do
   end
 
   @spec await(t, timeout) :: result
-  def await({pid, monitor}, timeout) do
+  def await({_, monitor} = evaluation, timeout) do
+    receive_result(evaluation, timeout)
+  after
+    Process.demonitor(monitor, [:flush])
+  end
+
+  defp receive_result({pid, monitor}, timeout) do
     receive do
       {^pid, result} -> result
       {:DOWN, ^monitor, _, _, reason} -> {:error, Text.failure(:exit, reason, [])}
     after
       timeout -> :timeout
     end
-  after
-    Process.demonitor(monitor, [:flush])
+  end
+
+  defp receive_while_loading(evaluation, timeout, modules, extensions) do
+    with :timeout <- receive_result(evaluation, timeout) do
+      now = count_modules(timeout)
+
+      if now > modules and extensions > 0,
+        do: receive_while_loading(evaluation, timeout, now, extensions - 1),
+        else: receive_result(evaluation, 0)
+    end
+  end
+
+  defp count_modules(timeout) do
+    answers = :erpc.multicall([node() | Node.list()], :erlang, :loaded, [], timeout)
+    Enum.sum(for {:ok, modules} <- answers, do: length(modules))
+  end
+
+  defp kill_on_timeout(result, {pid, _}) do
+    if result == :timeout, do: Process.exit(pid, :kill)
+    result
   end
 
   defp run_catching(function) do

@@ -24,7 +24,8 @@ defmodule Netsplit.Explore.Trial do
   def run(text, binding, node) do
     began = System.monotonic_time(:millisecond)
     before = Snapshot.take()
-    result = Evaluation.run(fn -> evaluate(text, binding, node) end, @call_timeout_ms)
+    call = fn -> evaluate(text, binding, node) end
+    result = Evaluation.run_allowing_loads(call, @call_timeout_ms)
     # This snapshot is a barrier: reading a server's state waits for its queued messages.
     Snapshot.take()
     Process.sleep(@settle_ms)
