@@ -87,21 +87,25 @@ defmodule MyApp.Thing.Watchdog do
     Enum.each(pids, &await_exit(Process.monitor(&1)))
   end
 
-  defp descendants(pid, except) do
+  defp descendants(worker, except), do: descendants([worker], except, MapSet.new([worker]))
+  defp descendants([], _except, _found), do: []
+
+  defp descendants([pid | rest], except, found) do
     {ports, linked} = Enum.split_with(links(pid) -- except, &is_port/1)
-    children = Enum.filter(linked, &started_by?(&1, pid))
+    children = Enum.filter(linked, &(&1 not in found and started_by?(&1, pid, found)))
     commands = Enum.map(ports, &Port.info(&1, :os_pid))
-    commands ++ children ++ Enum.flat_map(children, &descendants(&1, []))
+    commands ++ children ++ descendants(children ++ rest, except, Enum.into(children, found))
   end
 
-  # The parent of a supervised task is its supervisor. It has no callers until it begins to run.
-  defp started_by?(child, pid) do
-    info = Process.info(child, [:parent, :dictionary])
+  # The parent of a supervised task is its supervisor. A stream's task is linked to a helper of its
+  # caller. A task that has not begun has no callers yet, but its owner already monitors it.
+  defp started_by?(child, pid, found) do
+    info = Process.info(child, [:parent, :dictionary, :monitored_by])
 
-    case info[:dictionary][:"$callers"] do
-      [^pid | _] -> true
-      nil -> info[:parent] == pid or task_supervisor?(info[:parent])
-      _others -> info[:parent] == pid
+    case {info[:parent], info[:dictionary][:"$callers"]} do
+      {^pid, _callers} -> true
+      {_parent, [caller | _]} -> caller in found
+      {parent, _none} -> task_supervisor?(parent) and pid in info[:monitored_by]
     end
   end
 

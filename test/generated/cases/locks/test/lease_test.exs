@@ -55,4 +55,53 @@ defmodule LeaseTest do
     assert Process.alive?(earlier)
     assert Process.alive?(foreign)
   end
+
+  test "killed work takes along the tasks of a supervised stream" do
+    {test, owner} = {self(), spawn(&hang/0)}
+    supervisor = start_supervised!(Task.Supervisor)
+
+    each = fn _element ->
+      Process.flag(:trap_exit, true)
+      send(test, {:started, self()})
+      hang()
+    end
+
+    stream = Task.Supervisor.async_stream(supervisor, [1], each, timeout: :infinity)
+    lease = %{asked: now(), lasts: 600_000}
+    spawn(fn -> Watchdog.run(lease, fn -> Stream.run(stream) end, owner) end)
+
+    assert_receive {:started, task}
+    Process.exit(owner, :kill)
+    assert_ends(task)
+    assert Process.alive?(supervisor)
+  end
+
+  test "failed work spares a task supervisor's child that it has only linked" do
+    supervisor = start_supervised!(Task.Supervisor)
+    {:ok, agent} = DynamicSupervisor.start_child(supervisor, {Agent, fn -> nil end})
+    work = fn -> Process.link(agent) && throw(:failed) end
+    assert catch_throw(Watchdog.run(%{asked: now(), lasts: 600_000}, work)) == :failed
+    assert Process.alive?(agent)
+  end
+
+  test "work is killed although its tasks are linked to each other" do
+    {test, owner} = {self(), spawn(&hang/0)}
+
+    work = fn ->
+      for _ <- 1..30, reduce: [] do
+        others ->
+          worker = self()
+          task = Task.async(fn -> send(worker, Enum.each(others, &Process.link/1)) && hang() end)
+          receive do: (:ok -> [task.pid | others])
+      end
+
+      send(test, :linked)
+      hang()
+    end
+
+    worker = spawn(fn -> Watchdog.run(%{asked: now(), lasts: 600_000}, work, owner) end)
+    assert_receive :linked
+    Process.exit(owner, :kill)
+    assert_ends(worker)
+  end
 end
