@@ -60,16 +60,18 @@ defmodule Netsplit.Drill.Evaluation do
   defp receive_while_loading(evaluation, timeout, modules, extensions) do
     with :timeout <- receive_result(evaluation, timeout) do
       now = count_modules(timeout)
+      loaded? = Enum.any?(now, fn {node, count} -> count > Map.get(modules, node, count) end)
 
-      if now > modules and extensions > 0,
+      if loaded? and extensions > 0,
         do: receive_while_loading(evaluation, timeout, now, extensions - 1),
         else: receive_result(evaluation, 0)
     end
   end
 
   defp count_modules(timeout) do
-    answers = :erpc.multicall([node() | Node.list()], :erlang, :loaded, [], timeout)
-    Enum.sum(for {:ok, modules} <- answers, do: length(modules))
+    nodes = [node() | Node.list()]
+    answers = :erpc.multicall(nodes, :erlang, :loaded, [], timeout)
+    for {node, {:ok, modules}} <- Enum.zip(nodes, answers), into: %{}, do: {node, length(modules)}
   end
 
   defp kill_on_timeout(result, {pid, _}) do
