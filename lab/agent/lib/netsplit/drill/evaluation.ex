@@ -63,7 +63,7 @@ defmodule Netsplit.Drill.Evaluation do
       loaded? = Enum.any?(now, fn {node, count} -> count > Map.get(modules, node, count) end)
 
       if loaded? and extensions > 0,
-        do: receive_while_loading(evaluation, timeout, now, extensions - 1),
+        do: receive_while_loading(evaluation, timeout, Map.merge(modules, now), extensions - 1),
         else: receive_result(evaluation, 0)
     end
   end
