@@ -98,13 +98,14 @@ defmodule MyApp.Thing.Watchdog do
   end
 
   # The parent of a supervised task is its supervisor. A stream's task is linked to a helper of its
-  # caller. A task that has not begun has no callers yet, but its owner already monitors it.
+  # caller, and a task that has not begun has no callers yet. Their owners monitor both.
   defp started_by?(child, pid, found) do
     info = Process.info(child, [:parent, :dictionary, :monitored_by])
 
     case {info[:parent], info[:dictionary][:"$callers"]} do
       {^pid, _callers} -> true
-      {_parent, [caller | _]} -> caller in found
+      {_parent, [^pid | _]} -> true
+      {_parent, [caller | _]} -> caller in found and pid in info[:monitored_by]
       {parent, _none} -> task_supervisor?(parent) and pid in info[:monitored_by]
     end
   end

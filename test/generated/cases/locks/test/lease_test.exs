@@ -76,31 +76,54 @@ defmodule LeaseTest do
     assert Process.alive?(supervisor)
   end
 
-  test "failed work spares a task supervisor's child that it has only linked" do
+  test "failed work spares the children of a task supervisor that it has only linked" do
     supervisor = start_supervised!(Task.Supervisor)
     {:ok, agent} = DynamicSupervisor.start_child(supervisor, {Agent, fn -> nil end})
-    work = fn -> Process.link(agent) && throw(:failed) end
-    assert catch_throw(Watchdog.run(%{asked: now(), lasts: 600_000}, work)) == :failed
-    assert Process.alive?(agent)
-  end
+    {:ok, other} = DynamicSupervisor.start_child(supervisor, {Agent, fn -> nil end})
+    Agent.get(agent, fn _state -> Process.link(other) end)
+    test = self()
 
-  test "work is killed although its tasks are linked to each other" do
-    {test, owner} = {self(), spawn(&hang/0)}
+    {:ok, earlier} =
+      Task.Supervisor.start_child(supervisor, fn ->
+        Process.flag(:trap_exit, true)
+        send(test, :traps)
+        hang()
+      end)
+
+    assert_receive :traps
 
     work = fn ->
-      for _ <- 1..30, reduce: [] do
-        others ->
-          worker = self()
-          task = Task.async(fn -> send(worker, Enum.each(others, &Process.link/1)) && hang() end)
-          receive do: (:ok -> [task.pid | others])
-      end
+      Process.link(agent)
+      {:ok, _child} = Agent.start_link(fn -> Process.link(earlier) end)
+      throw(:failed)
+    end
 
-      send(test, :linked)
+    assert catch_throw(Watchdog.run(%{asked: now(), lasts: 600_000}, work)) == :failed
+    assert Enum.all?([agent, other, earlier], &Process.alive?/1)
+    Process.exit(earlier, :kill)
+  end
+
+  test "work is killed although its tasks link and monitor each other" do
+    {test, owner} = {self(), spawn(&hang/0)}
+
+    watch = fn ->
+      other = receive(do: (pid -> pid))
+      Process.link(other)
+      Process.monitor(other)
+      send(test, :watches)
+      hang()
+    end
+
+    work = fn ->
+      [one, other] = [Task.async(watch).pid, Task.async(watch).pid]
+      send(one, other)
+      send(other, one)
       hang()
     end
 
     worker = spawn(fn -> Watchdog.run(%{asked: now(), lasts: 600_000}, work, owner) end)
-    assert_receive :linked
+    assert_receive :watches
+    assert_receive :watches
     Process.exit(owner, :kill)
     assert_ends(worker)
   end
