@@ -79,7 +79,8 @@ defmodule MyApp.Thing do
       {:ok, connection} = DynamicSupervisor.start_child(supervisor, child)
       asked = acquire(connection, name, deadline)
       lease = %{asked: asked, lasts: @silence, renew: fn -> ping(connection) end}
-      Watchdog.run(lease, work)
+      # The work ends with the connection, as when the node shuts down, not at the next ping.
+      Watchdog.run(lease, work, connection)
     after
       # The lock is released when the session ends.
       Process.unlink(supervisor)

@@ -20,6 +20,12 @@ defmodule ServersTest do
     assert Redix.command!(Shop.Redix, ["GET", "redis:lock:gone"]) == "next holder"
   end
 
+  test "work ends with its Postgres connection, before the next ping" do
+    holder = hold(Shop.Patient, "closed")
+    Repo.query!("SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory'")
+    assert_ends(holder.worker)
+  end
+
   test "work ends when its Postgres session is silent" do
     {relay, port} = Relay.start("DATABASE_URL")
     config = Application.fetch_env!(:shop, Repo)
