@@ -13,7 +13,10 @@ defmodule MyApp.Thing.Watchdog do
 
   @type lease :: %{optional(:renew) => function, asked: integer, lasts: non_neg_integer}
 
-  @doc "Runs the work in the caller, which is killed with it. An expired lease starts no work."
+  @doc """
+  Runs the work in the caller, which is killed with it. The work is also killed when `owner` ends.
+  An expired lease starts no work.
+  """
   @spec run(lease, function, pid) :: {:ok, term} | {:error, :lost}
   def run(lease, work, owner \\ self()) do
     if left(lease) == 0, do: {:error, :lost}, else: {:ok, watched(lease, work, owner)}
@@ -97,15 +100,16 @@ defmodule MyApp.Thing.Watchdog do
     commands ++ children ++ descendants(children ++ rest, except, Enum.into(children, found))
   end
 
-  # The parent of a supervised task is its supervisor. A stream's task is linked to a helper of its
-  # caller, and a task that has not begun has no callers yet. Their owners monitor both.
+  # The parent of a supervised task is its supervisor, so its first caller identifies it.
   defp started_by?(child, pid, found) do
     info = Process.info(child, [:parent, :dictionary, :monitored_by])
 
     case {info[:parent], info[:dictionary][:"$callers"]} do
       {^pid, _callers} -> true
       {_parent, [^pid | _]} -> true
+      # A supervised stream links its tasks to a helper process, which monitors them.
       {_parent, [caller | _]} -> caller in found and pid in info[:monitored_by]
+      # A task has no callers until it begins, but the process that started it already monitors it.
       {parent, _none} -> task_supervisor?(parent) and pid in info[:monitored_by]
     end
   end

@@ -79,7 +79,7 @@ defmodule MyApp.Thing do
       {:ok, connection} = DynamicSupervisor.start_child(supervisor, child)
       asked = acquire(connection, name, deadline)
       lease = %{asked: asked, lasts: @silence, renew: fn -> ping(connection) end}
-      # The work ends with the connection, as when the node shuts down, not at the next ping.
+      # A closed connection has released the lock, so the watchdog kills the work at once.
       Watchdog.run(lease, work, connection)
     after
       # The lock is released when the session ends.
