@@ -123,7 +123,11 @@ defmodule MyApp.Thing.Heal do
   # This only decides which side restarts. The master nodes decide which copy stays.
   defp outnumbered?(strangers) do
     running = for {node, :yes} <- ask(strangers, :system_info, [:is_running]), do: node
-    sides = ask(running, :table_info, [:schema, :active_replicas])
+    # A node that joins with a new disk counts the others before they count it. It is not a side
+    # of a partition, and has another schema until it has joined.
+    cookie = :mnesia.table_info(:schema, :cookie)
+    members = for {node, ^cookie} <- ask(running, :table_info, [:schema, :cookie]), do: node
+    sides = ask(members, :table_info, [:schema, :active_replicas])
     mine = active(:schema)
 
     Enum.any?(sides, fn {other, theirs} ->

@@ -34,18 +34,22 @@ defmodule MyApp.Thing do
       _ok_or_formed_before = form()
       :ok = :mnesia.wait_for_tables([@table], 60_000)
     else
-      if not stored?(node()), do: stay_out(nodes -- [node()])
+      stay_out(nodes)
     end
 
     :ignore
   end
 
   # A replica that boots joins any running Mnesia, whose empty copy could then replace the table.
-  defp stay_out(others) do
-    running? = :mnesia.system_info(:is_running) == :yes
-    if running? and :mnesia.system_info(:tables) == [:schema], do: :mnesia.stop()
-    # For a node that has the schema already.
-    :mnesia.set_master_nodes(@table, others)
+  @doc false
+  @spec stay_out([node]) :: :ok | {:error, term} | nil
+  def stay_out(nodes) do
+    if not stored?(node()) do
+      running? = :mnesia.system_info(:is_running) == :yes
+      if running? and :mnesia.system_info(:tables) == [:schema], do: :mnesia.stop()
+      # For a node that has the schema already.
+      :mnesia.set_master_nodes(@table, nodes -- [node()])
+    end
   end
 
   @doc """
@@ -59,8 +63,7 @@ defmodule MyApp.Thing do
     options = [attributes: [:key, :value], disc_copies: nodes, majority: true]
 
     with :ok <- new_or_loaded(nodes),
-         [{:ok, :ok}] <- Enum.uniq(:erpc.multicall(nodes, :mnesia, :start, [], 30_000)),
-         {:ok, _joined} <- :mnesia.change_config(:extra_db_nodes, nodes -- [node()]),
+         :ok <- join(nodes),
          # Mnesia starts with its schema in memory. If this fails, so does the next step.
          Enum.each(nodes, &:mnesia.change_table_copy_type(:schema, &1, :disc_copies)),
          {:atomic, :ok} <- :mnesia.create_table(@table, options) do
@@ -68,7 +71,20 @@ defmodule MyApp.Thing do
       :ok
     else
       {_aborted_or_error, reason} -> {:error, reason}
-      _not_everywhere -> {:error, :mnesia_not_started}
+    end
+  end
+
+  # `change_config/2` returns `:ok` even if it reached no node. A schema that is then written to
+  # disk can never be merged, and crashes Mnesia on each replica that starts.
+  defp join(nodes) do
+    with [{:ok, :ok}] <- Enum.uniq(:erpc.multicall(nodes, :mnesia, :start, [], 30_000)),
+         {:ok, _joined} <- :mnesia.change_config(:extra_db_nodes, nodes -- [node()]),
+         [] <- nodes -- :mnesia.system_info(:running_db_nodes) do
+      :ok
+    else
+      failure ->
+        :erpc.multicall(nodes, __MODULE__, :stay_out, [nodes], @timeout)
+        if match?({:error, _reason}, failure), do: failure, else: {:error, :mnesia_not_started}
     end
   end
 

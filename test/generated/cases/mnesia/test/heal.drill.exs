@@ -48,7 +48,22 @@ drill "a table without a majority waits for the operator" do
     assert on(:a, Thing.form(), timeout: "60s") == :ok
     put(:a, :early)
     restart(:c, disk: :empty)
-    on(:c, Thing.form(), timeout: "60s")
+
+    # The replicas stop while c joins. With a schema of its own, c would crash them as they start.
+    on([:a, :b], :sys.suspend(Thing.Heal))
+    begin_join()
+    on([:a, :b], :mnesia.stop(), timeout: "60s")
+    assert {:error, _reason} = join_result()
+    assert on(:c, :mnesia.system_info(:use_dir)) == false
+    assert on(:c, :mnesia.system_info(:is_running)) == :no
+    on([:a, :b], :sys.resume(Thing.Heal))
+    await([:a, :b], [:early])
+
+    # Halfway through its join, c looks like the larger side of a partition.
+    begin_join()
+    assert on([:a, :b], survives_check?(), timeout: "60s") == [true, true]
+    on([:a, :b], :sys.resume(:mnesia_tm))
+    assert join_result() == {:error, {:already_exists, :thing}}
     await([:c], [:early])
 
     [_a, b, _c] = all = Enum.map(nodes(), &node_name/1)
@@ -82,6 +97,25 @@ def downgrade do
   :ok = Supervisor.terminate_child(Shop.Supervisor, Thing.Heal)
   Code.compile_file(Application.app_dir(:shop, "priv/7e8d51a.exs"))
   {:ok, _pid} = Supervisor.restart_child(Shop.Supervisor, Thing.Heal)
+end
+
+# Holds the join at the point where c counts three running nodes, and the others count two.
+def begin_join do
+  on([:a, :b], :sys.suspend(:mnesia_tm))
+  on(:c, :persistent_term.erase(:formed))
+  on(:c, spawn(fn -> :persistent_term.put(:formed, Thing.form()) end))
+  wait_until(on(:c, length(:mnesia.system_info(:running_db_nodes))) == 3, timeout: "60s")
+end
+
+def join_result do
+  wait_until(on(:c, :persistent_term.get(:formed, nil)) != nil, timeout: "60s")
+  on(:c, :persistent_term.get(:formed))
+end
+
+def survives_check? do
+  mnesia = Process.whereis(:mnesia_tm)
+  send(Thing.Heal, :tick)
+  :sys.get_state(Thing.Heal, :infinity) == :ok and Process.whereis(:mnesia_tm) == mnesia
 end
 
 def put(name, key) do
