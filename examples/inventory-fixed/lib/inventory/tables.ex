@@ -20,6 +20,7 @@ defmodule Inventory.Tables do
     members = Cluster.members()
 
     with {:ok, _nodes} <- :mnesia.change_config(:extra_db_nodes, members),
+         [] <- members -- :mnesia.system_info(:running_db_nodes),
          :ok <- keep_schema_on_disk(members),
          {:atomic, :ok} <-
            :mnesia.create_table(@table,
@@ -29,6 +30,7 @@ defmodule Inventory.Tables do
            ) do
       :ok
     else
+      [_ | _] = missing -> {:error, {:not_running, missing}}
       {:aborted, reason} -> {:error, reason}
       {:error, reason} -> {:error, reason}
     end
