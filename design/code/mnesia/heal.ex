@@ -60,6 +60,16 @@ defmodule MyApp.Thing.Heal do
     Enum.any?(files, &:erpc.call(node, File, :exists?, [&1], @timeout))
   end
 
+  # A join sets master nodes only in memory. Without them, a restart would load an empty table.
+  @doc false
+  @spec save_sources() :: [:ok | {:error, term}]
+  def save_sources do
+    for table <- tables(), covered?(table), not loaded?(table), not stored?(node(), table) do
+      sources = with [] <- masters(table), do: replicas(table) -- [node()]
+      :mnesia.set_master_nodes(table, sources)
+    end
+  end
+
   @impl true
   def init(nil) do
     if :mnesia.system_info(:use_dir), do: start()
@@ -102,6 +112,7 @@ defmodule MyApp.Thing.Heal do
 
   defp check_tables do
     :mnesia.subscribe(:system)
+    save_sources()
     strangers = :mnesia.system_info(:db_nodes) -- active(:schema)
     for node <- strangers -- Node.list(), do: spawn(Node, :connect, [node])
     covered = Enum.filter(tables(), &covered?/1)
@@ -161,9 +172,6 @@ defmodule MyApp.Thing.Heal do
   end
 
   defp maintain(table) do
-    if masters(table) == [] and not stored?(node(), table),
-      do: :mnesia.set_master_nodes(table, replicas(table) -- [node()])
-
     if active(table) == [] and List.first(vouched_for(table)) == node(),
       do: :mnesia.force_load_table(table)
 

@@ -44,8 +44,10 @@ defmodule MyApp.Thing do
   @doc false
   @spec stay_out([node]) :: :ok | {:error, term} | nil
   def stay_out(nodes) do
+    running? = :mnesia.system_info(:is_running) == :yes
+    if running?, do: __MODULE__.Heal.save_sources()
+
     if not stored?(node()) do
-      running? = :mnesia.system_info(:is_running) == :yes
       if running? and :mnesia.system_info(:tables) == [:schema], do: :mnesia.stop()
       # For a node that has the schema already.
       :mnesia.set_master_nodes(@table, nodes -- [node()])
@@ -56,7 +58,8 @@ defmodule MyApp.Thing do
   Creates the schema and the table on the configured nodes: `:ok` or `{:error, reason}`.
 
   Call it again after a node has lost its disk: it reports that the table exists, and copies it.
-  Until another node has loaded the table, it returns `{:error, :not_loaded}`.
+  Until another node has loaded the table, it returns `{:error, :not_loaded}`. After an error,
+  Mnesia is stopped on the nodes that have no tables.
   """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
@@ -70,11 +73,14 @@ defmodule MyApp.Thing do
       confirmed?()
       :ok
     else
-      {_aborted_or_error, reason} -> {:error, reason}
+      {_aborted_or_error, reason} ->
+        # Also if the table exists: its copy to a new disk may still be interrupted.
+        :erpc.multicall(nodes, __MODULE__, :stay_out, [nodes], @timeout)
+        {:error, reason}
     end
   end
 
-  # `change_config/2` returns `:ok` even if it reached no node. A schema that is then written to
+  # `change_config/2` succeeds even if it reached no node. A schema that is then written to
   # disk can never be merged, and crashes Mnesia on each replica that starts.
   defp join(nodes) do
     with [{:ok, :ok}] <- Enum.uniq(:erpc.multicall(nodes, :mnesia, :start, [], 30_000)),
@@ -82,9 +88,8 @@ defmodule MyApp.Thing do
          [] <- nodes -- :mnesia.system_info(:running_db_nodes) do
       :ok
     else
-      failure ->
-        :erpc.multicall(nodes, __MODULE__, :stay_out, [nodes], @timeout)
-        if match?({:error, _reason}, failure), do: failure, else: {:error, :mnesia_not_started}
+      {:error, reason} -> {:error, reason}
+      _not_everywhere -> {:error, :mnesia_not_started}
     end
   end
 

@@ -33,8 +33,8 @@ drill "a cluster of the released code upgrades, and then outlasts overlapping fa
     kill([:a, :b])
     restart(:a, disk: :empty)
     on(:a, :sys.suspend(Thing.Heal))
-    restart(:c)
     assert on(:a, Thing.form(), timeout: "60s") == {:error, :mnesia_not_started}
+    restart(:c)
     restart(:b)
     await([:b, :c], [:last | written])
     on(:a, :sys.resume(Thing.Heal))

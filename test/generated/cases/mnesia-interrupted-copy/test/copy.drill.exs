@@ -1,0 +1,53 @@
+version(5)
+
+alias Shop.Thing
+
+drill "a node that form/0 has joined waits for its copy" do
+  steps timeout: "10m" do
+    lose_disk()
+    on(:c, :sys.suspend(Thing.Heal))
+    assert on(:a, Thing.form(), timeout: "60s") == {:error, {:already_exists, :thing}}
+    restart_alone()
+  end
+end
+
+drill "a node that was joined by hand waits for its copy" do
+  steps timeout: "10m" do
+    lose_disk()
+    a = node_name(:a)
+    on(:c, :mnesia.start(), timeout: "60s")
+    assert on(:c, :mnesia.change_config(:extra_db_nodes, [a]), timeout: "60s") == {:ok, [a]}
+    wait_until(on(:c, inspect(:sys.get_state(Thing.Heal))) =~ "waits for thing")
+    on(:c, :sys.suspend(Thing.Heal))
+    restart_alone()
+  end
+end
+
+def lose_disk do
+  assert on(:a, Thing.form(), timeout: "60s") == :ok
+  assert on(:a, Thing.update(:key, fn _ -> :kept end), timeout: "60s") == {:ok, :kept}
+  options = [disc_copies: Enum.map(nodes(), &node_name/1), majority: true]
+  assert on(:a, :mnesia.create_table(:notes, options)) == {:atomic, :ok}
+  restart(:c, disk: :empty)
+  # A table cannot be copied while a transaction has a write lock in it.
+  on(:a, spawn(fn -> :mnesia.transaction(fn -> hold_lock() end) end))
+  wait_until(on(:b, length(:mnesia.system_info(:held_locks))) == 2)
+end
+
+def hold_lock do
+  for table <- [:thing, :notes], do: :mnesia.read(table, :key, :write)
+  Process.sleep(:infinity)
+end
+
+def restart_alone do
+  kill(:b)
+  kill(:a)
+  wait_until(on(:c, length(:mnesia.system_info(:running_db_nodes))) == 1)
+  on(:c, :mnesia.stop(), timeout: "60s")
+  assert on(:c, :mnesia.start(), timeout: "60s") == :ok
+  assert on(:c, :mnesia.wait_for_tables([:thing], 1_000)) == {:timeout, [:thing]}
+  assert on(:c, :mnesia.wait_for_tables([:notes], 1_000)) == {:timeout, [:notes]}
+  on(:c, :sys.resume(Thing.Heal))
+  restart([:a, :b])
+  wait_until(on(nodes(), Thing.get(:key) == {:ok, :kept}), timeout: "60s")
+end
