@@ -60,13 +60,22 @@ defmodule MyApp.Thing.Heal do
     Enum.any?(files, &:erpc.call(node, File, :exists?, [&1], @timeout))
   end
 
-  # A join sets master nodes only in memory. Without them, a restart would load an empty table.
+  # A join sets master nodes only in memory. Without them, a restart would load an empty or stale
+  # copy. A stored table gets them once per start, as this can undo a change until the next check.
   @doc false
-  @spec save_sources() :: [:ok | {:error, term}]
+  @spec save_sources() :: [:ok | nil]
   def save_sources do
-    for table <- tables(), covered?(table), not loaded?(table), not stored?(node(), table) do
-      sources = with [] <- masters(table), do: replicas(table) -- [node()]
-      :mnesia.set_master_nodes(table, sources)
+    mnesia = Process.whereis(:mnesia_tm)
+    saved? = &(:persistent_term.get({__MODULE__, &1}, nil) == mnesia)
+
+    # While Mnesia starts, it has not read them yet.
+    tables = if :mnesia.system_info(:is_running) == :yes, do: tables(), else: []
+
+    for table <- tables, covered?(table), not saved?.(table) do
+      stored? = stored?(node(), table)
+      sources = with [] when not stored? <- masters(table), do: replicas(table) -- [node()]
+      result = if sources == [], do: :ok, else: :mnesia.set_master_nodes(table, sources)
+      if stored? and result == :ok, do: :persistent_term.put({__MODULE__, table}, mnesia)
     end
   end
 

@@ -58,8 +58,8 @@ defmodule MyApp.Thing do
   Creates the schema and the table on the configured nodes: `:ok` or `{:error, reason}`.
 
   Call it again after a node has lost its disk: it reports that the table exists, and copies it.
-  Until another node has loaded the table, it returns `{:error, :not_loaded}`. After an error,
-  Mnesia is stopped on the nodes that have no tables.
+  Until another node has loaded the table, it returns `{:error, :not_loaded}`. After an error, it
+  stops Mnesia on the nodes that it reaches and that have no tables.
   """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)

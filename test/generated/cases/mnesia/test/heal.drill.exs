@@ -33,6 +33,7 @@ drill "a cluster of the released code upgrades, and then outlasts overlapping fa
     kill([:a, :b])
     restart(:a, disk: :empty)
     on(:a, :sys.suspend(Thing.Heal))
+    assert on(:a, :mnesia.system_info(:is_running)) == :no
     assert on(:a, Thing.form(), timeout: "60s") == {:error, :mnesia_not_started}
     restart(:c)
     restart(:b)
