@@ -60,15 +60,16 @@ defmodule MyApp.Thing.Heal do
     Enum.any?(files, &:erpc.call(node, File, :exists?, [&1], @timeout))
   end
 
-  # A join sets master nodes only in memory. Without them, a restart would load an empty or stale
-  # copy. A stored table gets them once per start, as this can undo a change until the next check.
+  # Writes the master nodes to disk. A join sets them only in memory, so a restart would load an
+  # empty or stale copy.
   @doc false
   @spec save_sources() :: [:ok | nil]
   def save_sources do
     mnesia = Process.whereis(:mnesia_tm)
+    # Save a stored table only once per start: each save can overwrite a concurrent `confirm/1`.
     saved? = &(:persistent_term.get({__MODULE__, &1}, nil) == mnesia)
 
-    # While Mnesia starts, it has not read them yet.
+    # A starting Mnesia has not read the saved master nodes yet, and a save would replace them.
     tables = if :mnesia.system_info(:is_running) == :yes, do: tables(), else: []
 
     for table <- tables, covered?(table), not saved?.(table) do
