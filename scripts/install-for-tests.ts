@@ -11,6 +11,7 @@ import { installPlatformTools, platformToolsMissing } from '../test/support/mach
 import * as postgres from '../test/support/machine/postgres';
 import * as redis from '../test/support/machine/redis';
 import * as sqlite from '../test/support/machine/sqlite';
+import * as tini from '../test/support/machine/tini';
 import { installRa, raMissing } from '../test/support/ra';
 import { installRecentElixir, recentElixirMissing } from '../test/support/recent-elixir';
 
@@ -54,6 +55,11 @@ const missingTools = [
     reason: sqlite.sqliteMissing(),
     packages: sqlite.debianPackages,
     advice: 'For the tests of the lab’s SQL for SQLite install `sqlite3` 3.38 or later.',
+  },
+  {
+    reason: process.platform === 'linux' && tini.tiniMissing(),
+    packages: tini.debianPackages,
+    advice: 'To count the CPU time of every process that a test starts, install `tini`.',
   },
 ].filter(({ reason }) => reason);
 

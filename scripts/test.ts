@@ -3,6 +3,7 @@
 // npm test -- FILTER…: the files of any suite whose path holds a filter: `unit`, `e2e/ui`. Options go to node: --test-name-pattern=….
 // npm run test:hex: only test/hex, which all the others leave out.
 // --failed: the files whose last run failed. --since=REF: those that the changes are likely to affect. --verbose: lists every test.
+// --repeat=N: runs the selected files N times under load.
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
@@ -13,9 +14,11 @@ import { packageExtension } from './bundling/vsix';
 import { root } from './root';
 import { affectedBy } from './testing/affected';
 import { changedSince, commitOf } from './testing/changed';
+import { recordCost } from './testing/costs';
 import { forgetFailure, hasFailed, rememberFailure } from './testing/failed';
 import { runInLanes } from './testing/lanes';
 import { v8Flags } from './testing/node-test';
+import { repeatUnderLoad } from './testing/repeat';
 import { Results } from './testing/results';
 import { createQueue, flagsForLongRuns } from './testing/shared-processes';
 import { filesOf, hexSuite, longFiles, type Suite, suites } from './testing/suites';
@@ -31,7 +34,8 @@ const runsHexSuite = process.argv.includes('--hex');
 const rerunsFailed = process.argv.includes('--failed');
 const isVerbose = process.argv.includes('--verbose');
 const since = resolveSince();
-const ownOption = /^--(?:all|rest|hex|failed|verbose|since=.*)$/;
+const rounds = resolveRounds();
+const ownOption = /^--(?:all|rest|hex|failed|verbose|(?:since|repeat)=.*)$/;
 const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !ownOption.test(argument));
 const filters = process.argv
   .slice(2)
@@ -41,20 +45,40 @@ const filters = process.argv
 const cores = availableParallelism();
 
 const { selectedFiles, leftOut } = selectTestFiles();
-const results = new Results(
-  selectedFiles.map(({ file }) => file),
-  console.log,
-  remember,
-);
 const env = selectedFiles.length > 0 ? await build() : {};
-const nodeOnly = nodeOnlyRun(selectedFiles.filter(({ suite }) => !suite.missing));
-await runInLanes(
-  selectedFiles.filter(({ suite }) => suite.missing),
-  runAlone,
-  nodeOnly.onCore,
-);
-nodeOnly.end?.();
-if (!results.finish(leftOut)) process.exitCode = 1;
+const hasPassed = await (rounds ? repeatUnderLoad(rounds, runSelected, console.log) : runSelected());
+if (!hasPassed) process.exitCode = 1;
+
+/** The files that need only Node come first: they are cheap, and fail the same way each time. Returns whether all passed. */
+async function runSelected(): Promise<boolean> {
+  const results = new Results(
+    selectedFiles.map(({ file }) => file),
+    console.log,
+    remember,
+  );
+  const slow = selectedFiles.filter(({ suite }) => suite.missing);
+  await runNodeOnly(
+    selectedFiles.filter(({ suite }) => !suite.missing),
+    results,
+  );
+  if (results.hasFailures && slow.length > 0) {
+    results.leaveOut(slow.map(({ file }) => file));
+    return results.finish([...leftOut, leftOutLine(slow.length, 'a test that needs only Node failed')]);
+  }
+  await runInLanes(slow, (file) => runAlone(file, results));
+  return results.finish(leftOut);
+}
+
+function leftOutLine(count: number, reason: string): string {
+  return `Left out ${count} ${count === 1 ? 'file' : 'files'}: ${reason}.`;
+}
+
+function resolveRounds(): number | undefined {
+  const option = process.argv.find((argument) => /^--repeat(?:=|$)/.test(argument));
+  if (option === undefined) return undefined;
+  if (!/^--repeat=[1-9]\d*$/.test(option)) stop('--repeat needs a number of rounds, as in --repeat=20.');
+  return Number(option.slice('--repeat='.length));
+}
 
 function resolveSince(): string | undefined {
   const ref = process.argv.find((argument) => /^--since(?:=|$)/.test(argument))?.slice('--since='.length);
@@ -74,7 +98,7 @@ function selectTestFiles(): { readonly selectedFiles: readonly TestFile[]; reado
   const keep = (isKept: (file: TestFile) => boolean, reason: string): void => {
     const kept = files.filter(isKept);
     const count = files.length - kept.length;
-    if (count > 0) leftOut.push(`Left out ${count} ${count === 1 ? 'file' : 'files'}: ${reason}.`);
+    if (count > 0) leftOut.push(leftOutLine(count, reason));
     files = kept;
   };
 
@@ -129,16 +153,18 @@ async function build(): Promise<NodeJS.ProcessEnv> {
   };
 }
 
-/** Prepares the suites that need only Node. They are CPU-bound, so `onCore` is called once for each core. */
-function nodeOnlyRun(some: readonly TestFile[]): { onCore(core: number): Promise<void>; end?(): void } {
+/** Runs files that need only Node. They are CPU-bound, so there is one process for each core. */
+async function runNodeOnly(some: readonly TestFile[], results: Results): Promise<void> {
   const longestFirst = [...new Set([...longFiles.flatMap((long) => some.filter(({ file }) => file === long)), ...some])];
+  const onEachCore = (work: (core: number) => Promise<unknown>) =>
+    Promise.all(Array.from({ length: cores }, (_, index) => work(index + 1)));
   // Share processes only if there are no options: each file becomes a suite there, so `--test-name-pattern` would also match file names.
-  if (options.length > 0 || some.length <= cores)
-    return {
-      async onCore() {
-        for (let next = longestFirst.shift(); next; next = longestFirst.shift()) await runAlone(next);
-      },
-    };
+  if (options.length > 0 || some.length <= cores) {
+    await onEachCore(async () => {
+      for (let next = longestFirst.shift(); next; next = longestFirst.shift()) await runAlone(next, results);
+    });
+    return;
+  }
   const queue = createQueue(
     longestFirst.map(({ file }) => ({ name: file, bundle: bundleOf(file) })),
     10 * 60_000,
@@ -151,11 +177,15 @@ function nodeOnlyRun(some: readonly TestFile[]): { onCore(core: number): Promise
     downloads: false,
     isVerbose,
   };
-  return { onCore: (core) => results.run(`shared process ${core}`, run), end: queue.remove };
+  await onEachCore((core) => results.run(`shared process ${core}`, run));
+  for (const cost of queue.costs()) recordCost(cost);
+  queue.remove();
 }
 
-function runAlone({ file, suite: { minutes = 10, downloads = false } }: TestFile): Promise<void> {
-  return results.run(file, { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, isVerbose });
+async function runAlone({ file, suite: { minutes = 10, downloads = false } }: TestFile, results: Results): Promise<void> {
+  const run = { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, isVerbose };
+  const { cpuSeconds } = await results.run(file, run);
+  if (cpuSeconds !== undefined) recordCost({ name: file, seconds: cpuSeconds });
 }
 
 function stop(message: string): never {

@@ -30,19 +30,13 @@ function measureIdling(): () => number {
 
 /**
  * Runs cores + 1 files at a time, because tests often wait for nodes and browsers. One more short file may run while at least half a core
- * is idle. Lanes that have no file left call `fill`, once for each core, so that no core idles while the last files end.
+ * is idle.
  */
-export async function runInLanes<File extends SuiteMember>(
-  files: readonly File[],
-  run: (file: File) => Promise<void>,
-  fill: (core: number) => Promise<void>,
-): Promise<void> {
+export async function runInLanes<File extends SuiteMember>(files: readonly File[], run: (file: File) => Promise<void>): Promise<void> {
   const waiting = interleaveSuites(files);
   const cores = availableParallelism();
-  let filled = 0;
   const lane = async (): Promise<void> => {
     for (let next = waiting.shift(); next; next = waiting.shift()) await run(next);
-    if (filled < cores) await fill(++filled);
   };
   const spareLane = async (): Promise<void> => {
     // Skip the extra lane if we cannot use all cores: in a container, the idle ones may not be ours.

@@ -2,8 +2,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import type { Ended, Reported } from '../../test/support/events-reporter';
 import { root } from '../root';
+import { secondsIn, timed } from './cpu-time';
 
 export interface Run {
   readonly bundle: string;
@@ -22,6 +25,8 @@ export interface Outcome {
   readonly status: number | string;
   /** What the tests printed, and their diagnostics. */
   readonly output: string;
+  /** With child processes. Undefined if it was not measured. */
+  readonly cpuSeconds: number | undefined;
 }
 
 export async function nodeTest(
@@ -46,16 +51,18 @@ export async function nodeTest(
   // Only downloads through a proxy need this variable. It makes each Node process parse all certificates, which takes twice as long as
   // startup itself.
   if (!downloads) delete all.NODE_EXTRA_CA_CERTS;
-  const child = spawn(process.execPath, args, { cwd: root, env: all, stdio: ['ignore', 'pipe', 'inherit'] });
+  const [program, ...programArgs] = timed([process.execPath, ...args]);
+  const child = spawn(program, programArgs, { cwd: root, env: all, stdio: ['ignore', 'pipe', 'inherit', 'pipe'] });
+  const times = text(child.stdio[3] as Readable);
   let output = '';
-  createInterface(child.stdout).on('line', (line) => {
+  createInterface(child.stdout as Readable).on('line', (line) => {
     // Some options make Node itself print.
     const reported: Reported = line.startsWith('{"kind":') ? JSON.parse(line) : { kind: 'output', text: `${line}\n` };
     if (reported.kind === 'ended') onEnded(reported);
     else output += reported.text;
   });
   const [status, signal] = await once(child, 'close');
-  return { status: status ?? signal, output };
+  return { status: status ?? signal, output, cpuSeconds: secondsIn(await times) };
 }
 
 /**

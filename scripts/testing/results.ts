@@ -1,7 +1,7 @@
 // Collects the results of a run by file, and prints them.
 import path from 'node:path';
 import type { Ended } from '../../test/support/events-reporter';
-import { nodeTest, type Run } from './node-test';
+import { nodeTest, type Outcome, type Run } from './node-test';
 
 interface Counts {
   passed: number;
@@ -25,7 +25,7 @@ export class Results {
   ) {}
 
   /** Runs one process. `name` is its test file, or a label if it is a shared process, whose top-level suites are the files. */
-  async run(name: string, run: Run): Promise<void> {
+  async run(name: string, run: Run): Promise<Outcome> {
     const start = performance.now();
     const seen = new Set([name]);
     let lastTest = 'none';
@@ -43,13 +43,24 @@ export class Results {
       else if (verdict) this.countsOf(file)[verdict]++;
       if (test.length === 0) this.end(file, ms);
     };
-    const { status, output } = await nodeTest(run, onEnded);
+    const outcome = await nodeTest(run, onEnded);
+    const { status, output } = outcome;
     const failing = () => [...seen].filter((file) => this.countsOf(file).failed > 0);
     if (status !== 0 && failing().length === 0) this.fail(name, [], `node --test exited with ${status}.`);
     if (failing().length > 0 && output.trim()) this.report(`Output of ${name}:\n${indent(output)}`);
     if (this.files.includes(name)) this.end(name, performance.now() - start);
     // A shared process failed outside its tests. Any of its files may be the cause.
     else if (failing().includes(name)) for (const file of this.files.filter((each) => seen.has(each))) this.remember(file, false);
+    return outcome;
+  }
+
+  get hasFailures(): boolean {
+    return this.failures.length > 0;
+  }
+
+  /** Stops expecting results of these files. */
+  leaveOut(files: readonly string[]): void {
+    for (const file of files) this.ended.add(file);
   }
 
   /** Prints the failures again, then the `notes` and the counts. Returns whether the run passed. */

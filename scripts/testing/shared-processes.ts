@@ -1,7 +1,8 @@
 // Runs many test files in a few processes, each of which executes test/support/shared-process.ts.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { Cost } from './costs';
 
 /** V8 flags for a process that runs for minutes: optimised WebAssembly, some inlining, and less frequent garbage collection. */
 export const flagsForLongRuns = [
@@ -17,6 +18,8 @@ export interface Queue {
   /** The file that each process runs instead of a test file. */
   readonly bundle: string;
   readonly env: Readonly<Record<string, string>>;
+  /** The CPU time of the files that have ended. */
+  costs(): readonly Cost[];
   remove(): void;
 }
 
@@ -24,5 +27,15 @@ export interface Queue {
 export function createQueue(files: readonly { readonly name: string; readonly bundle: string }[], timeout: number): Queue {
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-tests-'));
   writeFileSync(path.join(folder, 'files.json'), JSON.stringify({ files, timeout }));
-  return { bundle: 'out/test/shared-process.mjs', env: { NETSPLIT_TEST_QUEUE: folder }, remove: () => rmSync(folder, { recursive: true }) };
+  const costs = (): readonly Cost[] =>
+    files.flatMap(({ name }, index) => {
+      const file = path.join(folder, String(index), 'cpu-seconds');
+      return existsSync(file) ? [{ name, seconds: Number(readFileSync(file, 'utf8')) }] : [];
+    });
+  return {
+    bundle: 'out/test/shared-process.mjs',
+    env: { NETSPLIT_TEST_QUEUE: folder },
+    costs,
+    remove: () => rmSync(folder, { recursive: true }),
+  };
 }

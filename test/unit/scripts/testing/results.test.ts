@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
+import type { Cost } from '../../../../scripts/testing/costs';
 import { Results } from '../../../../scripts/testing/results';
 import { createQueue } from '../../../../scripts/testing/shared-processes';
 import { writeProject } from '../../../support/lab';
+import { tiniMissing } from '../../../support/machine/tini';
+
+let costs: readonly Cost[] = [];
 
 /** Runs test files with these bodies: one in its own process, several in a shared one. */
 async function run(bodies: Readonly<Record<string, string>>, options: readonly string[] = []) {
@@ -23,7 +27,8 @@ async function run(bodies: Readonly<Record<string, string>>, options: readonly s
   const queue = createQueue(files, 60_000);
   const { name, bundle } = (files.length === 1 && files[0]) || { name: 'shared', bundle: queue.bundle };
   const env = { ...queue.env, NODE_TEST_CONTEXT: undefined };
-  await results.run(name, { bundle, options, env, minutes: 1, downloads: false, isVerbose: false });
+  const { cpuSeconds } = await results.run(name, { bundle, options, env, minutes: 1, downloads: false, isVerbose: false });
+  costs = name === 'shared' ? queue.costs() : [{ name, seconds: cpuSeconds ?? 0 }];
   queue.remove();
   return { hasPassed: results.finish([]), passed, text: printed.join('\n').replace(/[\d.]+ s,/g, 'TIME,') };
 }
@@ -65,4 +70,30 @@ test('a crash shows its status and output', async () => {
 test('a shared process that exits with status 0 fails the files that it did not finish', async () => {
   const { hasPassed, passed } = await run({ a: passing, b: "test('exits', () => process.exit(0));", c: passing });
   assert.deepEqual([hasPassed, passed], [false, { a: true, b: false, c: false }]);
+});
+
+/** A program that ends when it has used this much CPU time, however fast or busy the machine is. */
+const burned = 0.6;
+const burner = JSON.stringify(`while (process.cpuUsage().user + process.cpuUsage().system < ${(burned + 0.05) * 1e6});`);
+const withChild = `import { execFileSync } from 'node:child_process';
+test('burns', () => void execFileSync(process.execPath, ['-e', ${burner}]));`;
+const linux = { skip: process.platform !== 'linux' };
+
+test('in a shared process, the CPU time of a child goes to the file that started it', linux, async () => {
+  await run({ a: passing, b: withChild, c: passing });
+  assert.deepEqual(
+    costs.map(({ name, seconds }) => [name, seconds >= burned]),
+    [
+      ['a', false],
+      ['b', true],
+      ['c', false],
+    ],
+  );
+});
+
+test('the CPU time of a file includes a process that outlives its parent', { skip: tiniMissing() ?? false }, async () => {
+  // The orphan holds the pipe open, so the test waits for it.
+  const command = `['-c', '"$0" -e "$1" &', process.execPath, ${burner}]`;
+  await run({ a: `import { execFileSync } from 'node:child_process';\ntest('burns', () => void execFileSync('sh', ${command}));` });
+  assert.ok((costs[0]?.seconds ?? 0) >= burned, JSON.stringify(costs));
 });
