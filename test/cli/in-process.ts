@@ -15,15 +15,23 @@ export interface Outcome {
 export interface CallOptions extends Pick<Host, 'cwd' | 'env'> {
   readonly input?: string | Buffer;
   readonly isTTY?: boolean;
+  /** Makes standard output a terminal, and receives both streams in the order of their writes. */
+  readonly terminal?: (text: string) => void;
   /** Formats a `host.note()` message for standard error. Defaults to the real CLI's format. */
   readonly noteText?: (message: string) => string;
 }
 
 /** Runs a command, and returns its exit status and output. Internal errors are rethrown, so that their stack is visible. */
 export async function call(run: Command['run'], args: readonly string[], options: CallOptions): Promise<Outcome> {
-  const { cwd, env, input = '', isTTY = false } = options;
+  const { cwd, env, input = '', isTTY = false, terminal } = options;
   const out = { stdout: '', stderr: '' };
-  const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });
+  const stream = (name: keyof typeof out) => ({
+    isTTY: isTTY || (terminal !== undefined && name === 'stdout'),
+    write: (text: string) => {
+      terminal?.(text);
+      return (out[name] += text);
+    },
+  });
   const host: Host = {
     cwd: path.resolve(cwd),
     env,
@@ -34,7 +42,7 @@ export async function call(run: Command['run'], args: readonly string[], options
     stdout: stream('stdout'),
     stderr: stream('stderr') as unknown as NodeJS.WriteStream,
     readInput: async () => Buffer.from(input),
-    note: (message) => (out.stderr += (options.noteText ?? noteText)(message)),
+    note: (message) => stream('stderr').write((options.noteText ?? noteText)(message)),
   };
   const status = await run(args, host).catch((error) => {
     if (!(error instanceof Failure)) throw error;

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Command } from '../../cli/src/commands/command';
-import { call, type Outcome } from './in-process';
+import { type CallOptions, call, type Outcome } from './in-process';
 import { readableCommand } from './unprivileged';
 
 export const bundle = path.resolve('dist/cli.js');
@@ -60,7 +60,7 @@ export async function asProcess(args: readonly string[], run: RunOptions): Promi
 export const commandsNeedingProcess = ['race', 'drill', 'verify', 'lsp', 'mcp'];
 
 /** Runs `netsplit ARGS` to completion: in-process if that behaves the same, otherwise in a child process. */
-export async function netsplit(args: readonly string[], run: RunOptions): Promise<Outcome> {
+export async function netsplit(args: readonly string[], run: RunOptions & Pick<CallOptions, 'terminal'>): Promise<Outcome> {
   const isCallable = !commandsNeedingProcess.includes(args[0] ?? '') || args[1] === '--help';
   if (!isCallable || run.uid !== undefined || run.bundle !== undefined) return asProcess(args, run);
   const { dispatch } = await import('../../cli/src/commands/dispatch');

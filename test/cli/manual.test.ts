@@ -1,0 +1,94 @@
+/** Runs the `console` blocks of the manual, and compares their output. docs/contributing/testing.md says how to write one. */
+import assert from 'node:assert/strict';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { splitShellWords } from '../../cli/src/action/words';
+import { commandsNeedingProcess, directory, git, netsplit, read, repository, write } from './netsplit';
+
+const mixProject = `defmodule Shop.MixProject do
+  use Mix.Project
+
+  def project, do: [app: :shop, version: "0.1.0", elixir: "~> 1.14", deps: []]
+end
+`;
+
+interface Step {
+  readonly command: string;
+  readonly words: readonly string[];
+  readonly shown: string;
+}
+
+function stepsOf(block: string): readonly Step[] {
+  return block
+    .split(/^\$ /m)
+    .slice(1)
+    .map((text) => {
+      const [command = '', ...output] = text.split('\n');
+      return { command, words: splitShellWords(command.replace(/^mix (?=netsplit)| {2}#.*/g, '')), shown: output.join('\n') };
+    });
+}
+
+const needsNodes = ({ words: [program, name = ''] }: Step): boolean => program === 'netsplit' && commandsNeedingProcess.includes(name);
+
+const unwrapped = (text: string): string => text.replace(/\s+/g, ' ').trim();
+
+/** Whether `shown` is all of `printed`, where `…` stands for any text and lines may be wrapped differently. */
+function shows(shown: string, printed: string): boolean {
+  const parts = shown.split('…').map((part) => unwrapped(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}$`).test(unwrapped(printed));
+}
+
+/** Returns what a terminal shows for a command. */
+async function outputOf([program, ...args]: readonly string[], cwd: string): Promise<string> {
+  if (program === 'cat') return read(cwd, args.join(' '));
+  let printed = '';
+  if (program === 'git') git(cwd, ...args);
+  else if (program === 'netsplit') await netsplit(args, { cwd, env: { NO_COLOR: '1' }, terminal: (text) => (printed += text) });
+  else assert.fail(`\`${program}\` cannot run here. Put it in a block of the language sh.`);
+  return printed;
+}
+
+function copyOf(t: TestContext, folder: string): string {
+  const copy = path.join(directory(t, {}), path.basename(folder));
+  cpSync(folder, copy, { recursive: true });
+  return copy;
+}
+
+/** Follows a page from top to bottom, and returns the commands whose output differs, with what they print. */
+async function staleExamples(t: TestContext, page: string): Promise<readonly string[]> {
+  const stale: string[] = [];
+  const project = repository(t, { 'mix.exs': mixProject });
+  for (const [, language, block = ''] of page.replaceAll('\r\n', '\n').matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)) {
+    const [, file] = /^(?:#|\/\/) ([\w/.-]*\.\w+)\n/.exec(block) ?? [];
+    if (file) write(project, { [file]: block });
+    const steps = language === 'console' ? stepsOf(block) : [];
+    if (steps.some(needsNodes)) continue;
+    let cwd = project;
+    for (const { command, words, shown } of steps) {
+      if (words[0] === 'cd') cwd = copyOf(t, words[1] ?? '');
+      else {
+        const printed = await outputOf(words, cwd);
+        if (!shows(shown, printed)) stale.push(`$ ${command}\n${printed}`);
+      }
+    }
+  }
+  return stale;
+}
+
+for (const name of ['README.md', ...readdirSync('docs').flatMap((name) => (name.endsWith('.md') ? `docs/${name}` : []))]) {
+  const page = readFileSync(name, 'utf8');
+  if (!page.includes('```console')) continue;
+  test(`the commands of ${name} print what it shows`, async (t) => {
+    const stale = await staleExamples(t, page);
+    assert.ok(stale.length === 0, `These print something else:\n\n${stale.join('\n')}`);
+  });
+}
+
+test('an example is stale if it changes the output, or leaves some out without saying so', async (t) => {
+  const isStale = async (shown: string) =>
+    (await staleExamples(t, `\`\`\`text\n# a.txt\n(one) two\n\`\`\`\n\`\`\`console\n$ cat a.txt\n${shown}\n\`\`\``)).length > 0;
+  for (const shown of ['# a.txt (one)\ntwo', '…\n(one) …']) assert.equal(await isStale(shown), false, shown);
+  for (const shown of ['# a.txt one two', '# a.txt (one)', '(one) two', '… two … (one) …', ''])
+    assert.equal(await isStale(shown), true, shown);
+});
