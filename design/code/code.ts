@@ -16,10 +16,12 @@ import { sampleNodes, withDrillNodes, withMembers } from './cluster-size';
 import { collisionOf } from './defined';
 import { planFor } from './deployment/plan';
 import { withPlannedMembers, writeDeployment } from './deployment/write';
+import { notesOf } from './draft';
 import { withElixirChecked } from './elixir-version';
 import { install } from './install';
 import { loadLimitationOf, recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
+import { fetchNote } from './packages';
 import { recipes } from './recipes';
 import { runtimeConfigOf } from './release-config';
 import { needsOf, withRequirements } from './requirements/needs';
@@ -50,7 +52,7 @@ export function codeForDecision({ situation, recommended, chosen = recommended }
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
   return {
     ...code,
-    notes: [...(isRenamed ? [renamed] : []), ...(overload ? [overload] : []), ...(limit ? [limit.note] : []), ...code.notes],
+    notes: [...notesOf('code', isRenamed && renamed, overload, limit?.note), ...code.notes],
   };
 }
 
@@ -95,12 +97,12 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const unparsed = needsMesh ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
   const needs = needsMesh && !isCutOff ? needsOf(option, recipe, plan, project, answers, installed) : undefined;
-  const runners = needs && option !== 'libcluster' && project.dependencies.includes('flame') ? [flameNote(needs)] : [];
+  const hasRunners = needs && option !== 'libcluster' && project.dependencies.includes('flame');
   const ignored = unloadedSettingsOf(installed.files, project);
   if (ignored) return { ...empty, none: ignored };
   // An earlier run may have added a package that is still not in mix.lock.
   const isUnfetched = (name: string) => project.dependencies.includes(name) && project.locked && project.locked[name] === undefined;
-  const unfetched = needs && [...recipe.needs, 'libcluster'].some(isUnfetched) ? ['Run `mix deps.get`.'] : [];
+  const mustFetch = needs && [...recipe.needs, 'libcluster'].some(isUnfetched);
   const isUnchanged = installed.files.length === 0;
   const code = withRequirements(
     {
@@ -109,18 +111,12 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
       ...(collision && !collision.inPlace && { refused: collision.text }),
       ...(project.isUnread && { refused: unreadProjectText }),
       notes: [
-        ...(project.isUnread ? [unreadProjectText] : []),
-        ...(collision ? [collision.text] : []),
-        ...unparsed,
-        ...new Set([...unfetched, ...installed.notes]),
-        ...runners,
-        ...(isCutOff ? [unconnectedNote] : []),
+        ...notesOf('code', project.isUnread && unreadProjectText, collision?.text, ...unparsed),
+        ...notesOf('packages', mustFetch && !installed.notes.some(({ text }) => text === fetchNote) && fetchNote),
+        ...installed.notes,
+        ...notesOf('deploy', hasRunners && flameNote(needs)),
+        ...notesOf('code', isCutOff && unconnectedNote),
       ],
-      noteKinds: Object.fromEntries([
-        ...Object.entries(installed.noteKinds ?? {}),
-        ...unfetched.map((note) => [note, 'packages']),
-        ...runners.map((note) => [note, 'deploy']),
-      ]),
       ...(needsMesh && { needsMesh }),
       ...(needs && { needs }),
       tested: coverageOf(option, key),

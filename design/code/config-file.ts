@@ -145,7 +145,7 @@ export class Configuration {
       const call = `config :${app}, ${/^[A-Z]/.test(key) ? key : `:${key}`}`;
       const suggested = block.replace(/^\s*#.*\n/gm, '').replace(/\s+/g, ' ');
       const comparison = suggested.startsWith('config ') ? `Compare it with \`${suggested}\`.` : 'Check that it suits the new code.';
-      if (!forTests) this.draft.notes.push(`${same.path} already has \`${call}\`, which was not changed. ${comparison}`);
+      if (!forTests) this.draft.note('code', `${same.path} already has \`${call}\`, which was not changed. ${comparison}`);
       return true;
     }
     return false;

@@ -1,19 +1,21 @@
 /** An in-memory overlay of the project's files that a recipe writes to, plus notes for the steps left to the user. */
 import { lineEnding } from '../../core/text/positions';
 import { withLineBreaks } from './line-breaks';
-import type { CodeFile, ManualEdit, StepKind } from './types';
+import type { CodeFile, ManualEdit, Step, StepKind } from './types';
+
+/** Makes a note of each text that is present. */
+export const notesOf = (kind: StepKind, ...texts: readonly (string | false | undefined)[]): readonly Step[] =>
+  texts.flatMap((text) => (text ? { kind, text } : []));
 
 export class Draft {
-  readonly notes: string[] = [];
-  readonly noteKinds: Record<string, StepKind> = {};
+  readonly notes: Step[] = [];
   readonly manual: ManualEdit[] = [];
   private readonly written = new Map<string, CodeFile>();
 
   constructor(private readonly existing: ReadonlyMap<string, string>) {}
 
   note(kind: StepKind, ...texts: readonly string[]): void {
-    this.notes.push(...texts);
-    for (const text of texts) this.noteKinds[text] = kind;
+    for (const text of texts) if (!this.notes.some((note) => note.text === text)) this.notes.push({ kind, text });
   }
 
   /** The current text of a file, with `\n` as its line end. */

@@ -36,8 +36,11 @@ export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[
   if (olderThan(requiredBy(code)).length === 0)
     return {
       ...code,
-      notes: [...code.notes, `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.`],
+      notes: [
+        ...code.notes,
+        { kind: 'code', text: `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.` },
+      ],
     };
   const refused = `${pinned}, which is too old for generated code. Move to Elixir ${oldestTested} or later, and generate the code again.`;
-  return { ...code, refused, notes: [refused, ...code.notes] };
+  return { ...code, refused, notes: [{ kind: 'code', text: refused }, ...code.notes] };
 }

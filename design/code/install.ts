@@ -42,7 +42,7 @@ end
   ],
 ];
 
-type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'noteKinds' | 'manual'>;
+type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
 export function install(
@@ -96,8 +96,7 @@ export function install(
     children: unstarted.map(write),
     dependencies,
     configuration,
-    notes: [...new Set(draft.notes)],
-    noteKinds: draft.noteKinds,
+    notes: draft.notes,
     ...(draft.manual.length > 0 && { manual: draft.manual }),
   };
 }
@@ -163,7 +162,7 @@ function repoAndPubSubNotes(
 function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readonly string[], target: InstallTarget): void {
   const { project, draft, write } = target;
   const { lacksRepo } = services;
-  const note = (text: string) => draft.notes.push(write(text));
+  const note = (text: string) => draft.note('code', write(text));
   for (const text of repoAndPubSubNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
@@ -210,14 +209,14 @@ function addChildren(children: readonly string[], paths: readonly string[], serv
   const edited = text === undefined || missing.length === 0 ? text : withMissingChildren(text, children, paths, services, target);
   if (edited === undefined) {
     const list = missing.map((child) => `\`${child}\``).join(', ');
-    return void draft.notes.push(`The list of your application's children was not found. Add ${list} to it.`);
+    return void draft.note('code', `The list of your application's children was not found. Add ${list} to it.`);
   }
   if (found === undefined) draft.create(path, edited, 'The supervision tree.');
   else draft.edit(path, edited, 'Adds the new processes to the supervision tree.');
   if (hasCallback) return;
   const module = /\bdefmodule\s+([\w.]+)/.exec(edited)?.[1] ?? write('MyApp.Application');
   const withModule = withCallbackModule(mix, module);
-  if (withModule === undefined) draft.notes.push(`Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`);
+  if (withModule === undefined) draft.note('code', `Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`);
   else draft.edit('mix.exs', withModule, 'Starts the application.');
 }
 
@@ -238,7 +237,8 @@ function withMissingChildren(
   const early = withChildrenBeforeServer(text, missing, { after, shared, required, supervisors: supervisors.slice(1) });
   const edited = early ?? withChildren(text, missing, after);
   if (!early && edited && supervisors.some(startsServer))
-    draft.notes.push(
+    draft.note(
+      'code',
       `In ${backtickedName(paths[0] ?? '')}, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
     );
   return edited;
@@ -258,6 +258,6 @@ function ignoreDrillFiles(draft: Draft): void {
 
 function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {
   const edited = withApplication(draft.read('mix.exs') ?? '', key, name);
-  if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`${key}\` in mix.exs.`);
+  if (edited === undefined) draft.note('code', `Add \`:${name}\` to \`${key}\` in mix.exs.`);
   else draft.edit('mix.exs', edited, `Adds :${name}.`);
 }

@@ -9,6 +9,8 @@ import type { Draft } from './draft';
 import { dependencyText, mixDependenciesIn, withDependencies } from './mix-file';
 import type { GeneratedCode, ProjectFacts } from './types';
 
+export const fetchNote = 'Run `mix deps.get`.';
+
 type Dependency = GeneratedCode['dependencies'][number];
 
 /** Maps a package to another that always pulls it in as a dependency. */
@@ -41,7 +43,7 @@ export function addPackages(
   const edited = withDependencies(mix, missing);
   if (edited) draft.edit('mix.exs', edited, `Adds ${missing.map(({ name }) => name).join(', ')}.`);
   const byHand = `Add ${missing.map((one) => `\`${dependencyText(one)}\``).join(', ')} to \`deps\` in mix.exs, and run \`mix deps.get\`.`;
-  draft.note('packages', edited ? 'Run `mix deps.get`.' : byHand);
+  draft.note('packages', edited ? fetchNote : byHand);
   return missing;
 }
 
@@ -80,7 +82,7 @@ function pinNotes(one: Dependency, locked: string | undefined, allowed: string |
 function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: string | undefined): void {
   const mix = draft.read('mix.exs') ?? '';
   const listed = mixDependenciesIn(mix).find((one) => one.name === name);
-  if (listed?.notInProduction) draft.notes.push(`mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
+  if (listed?.notInProduction) draft.note('code', `mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
   const pinned = pinnedVersionOf(requirement);
   if (pinned) {
     if (listed || (locked ?? pinned) !== pinned)
@@ -93,7 +95,7 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
   if (!isTooOld) return;
   const facts = `The code is written for ${name} \`${requirement}\`, and the project has ${locked || `\`${allowed?.text}\``}.`;
   if (!allowed || manualUpgradePackages.includes(name))
-    return void draft.notes.push(`${facts} Upgrade it, or check the code against that version.`);
+    return void draft.note('code', `${facts} Upgrade it, or check the code against that version.`);
   draft.edit('mix.exs', applyEdits(mix, [{ range: allowed.range, newText: JSON.stringify(requirement) }]), `Upgrades ${name}.`);
   draft.note(
     'packages',

@@ -38,7 +38,8 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   const runtime = runtimeConfigOf(project);
   if (!draft.files.some(({ path }) => path === runtime)) return;
   if (runtimeConfigPath === false)
-    draft.notes.push(
+    draft.note(
+      'code',
       `mix.exs sets \`runtime_config_path\`, so a release may not load ${backtickedName(runtime)}. Copy the new settings to the file that it loads.`,
     );
   if (runtime === `${configFolder}/runtime.exs`) return;
@@ -49,7 +50,7 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   const blocks = added
     .flatMap(({ path, text }) => (path === runtime ? withoutGuards(text).replace(productionOnly, '').trim() : []))
     .filter((block) => !before.includes(block));
-  draft.notes.push(`The new settings are in ${backtickedName(runtime)}, which your release loads. They need Elixir 1.11 or later.`);
+  draft.note('code', `The new settings are in ${backtickedName(runtime)}, which your release loads. They need Elixir 1.11 or later.`);
   if (blocks.length === 0) return;
   draft.edit(local, `${[before.trimEnd(), ...blocks].join('\n\n')}\n`, 'Repeats the settings for development and tests.');
   const text = draft.read(main) ?? 'import Config\n';

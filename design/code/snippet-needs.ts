@@ -128,7 +128,12 @@ function needsOf(
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     const firstRun = matches.has(match) ? [...guardNotes(match, current), ...firstRunNotes(match, current)] : [];
     const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(match.snippet, applications) : [];
-    steps.set(match, [...installed.notes, ...discovery, ...(needsTopology && !addsTopology ? [productionTopologyNote] : []), ...firstRun]);
+    steps.set(match, [
+      ...installed.notes.map(({ text }) => text),
+      ...discovery,
+      ...(needsTopology && !addsTopology ? [productionTopologyNote] : []),
+      ...firstRun,
+    ]);
   }
   const offered =
     matches.size > 0

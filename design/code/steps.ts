@@ -22,8 +22,8 @@ export function withStepsFor(code: GeneratedCode, { kind, answers }: UseCase, se
   return { ...selected, steps: [`${write} ${first}`, ...rest] };
 }
 
-export function stepsOfKind({ notes, noteKinds = {} }: GeneratedCode, ...wanted: readonly StepKind[]): readonly string[] {
-  return wanted.flatMap((kind) => notes.filter((note) => (noteKinds[note] ?? 'code') === kind));
+export function stepsOfKind({ notes }: GeneratedCode, ...wanted: readonly StepKind[]): readonly string[] {
+  return wanted.flatMap((kind) => notes.flatMap((note) => (note.kind === kind ? note.text : [])));
 }
 
 /** What to do before the list “Before you deploy”, in order. `howToAnswer` says how to give the platform where no page asks for it. */

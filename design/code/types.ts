@@ -23,9 +23,7 @@ export interface GeneratedCode {
   /** Only the settings that the recipe adds, by the file that they go into. */
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
   /** Manual steps, and edits that could not be made: sentences with code in backticks. */
-  readonly notes: readonly string[];
-  /** The kind of each note, as its author gave it. The default is `code`. */
-  readonly noteKinds?: Readonly<Record<string, StepKind>>;
+  readonly notes: readonly Step[];
   /** Lines for Elixir code that is never edited, such as the user's own topology. */
   readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */

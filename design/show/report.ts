@@ -52,7 +52,7 @@ export function codeForSelection(decision: Decision, project: ProjectFacts): Gen
   }
   const [code, use, selected] = [codeForDecision(decision, project), useCaseOf(situation), selectedOptionOf(decision)];
   const unwritten = use && selected && optionFor(kinds[use.kind], selected.option as OptionId, use.answers).unwritten;
-  return unwritten && code.files.length > 0 ? { ...code, notes: [unwritten, ...code.notes] } : code;
+  return unwritten && code.files.length > 0 ? { ...code, notes: [{ kind: 'code', text: unwritten }, ...code.notes] } : code;
 }
 
 /** Returns the document title: the design's name, or else the kind's label. */

@@ -334,7 +334,7 @@ test('only a workload and container that run the release are named', async (t) =
   const sidecar = deployment.replace('containers:\n', '$&        - name: proxy\n          image: example.org/proxy:1\n');
   const { lines, notes } = await generate(directory(t, { ...fresh, 'k8s/app.yaml': sidecar }), 'ra');
   assert.match(lines('k8s/app.yaml'), /containers:\n +- name: web\n[\s\S]*startupProbe/);
-  assert.match(notes.join(), /Every workload/);
+  assert.match(JSON.stringify(notes), /Every workload/);
 });
 
 test('the environment overrides the start script, and a host with two addresses gets one', async (t) => {
@@ -367,7 +367,7 @@ test('a change is checked before it is written, and only new findings are shown'
     { path: 'lib/new.ex', text: call('New'), what: '' },
     { path: script, text: 'export RELEASE_DISTRIBUTION=sname\n', what: '', edit: true as const },
   ];
-  const notes = (await checkedCode({ ...(await generate(cwd, 'libcluster')), files }, cwd)).notes.join('\n');
+  const notes = (await checkedCode({ ...(await generate(cwd, 'libcluster')), files }, cwd)).notes.map(({ text }) => text).join('\n');
   assert.match(notes, /reports `lib\/new.ex:2`/);
   assert.match(notes, /`netsplit doctor` reports.*release-with-short-names/);
   assert.doesNotMatch(notes, /old\.ex/);
@@ -397,7 +397,7 @@ test('a change that makes the project a cluster says so, and shows new findings 
   const notesWith = async (own: Files) => {
     const cwd = directory(t, { ...own, 'rel/vm.args.eex': '-prevent_overlapping_partitions false\n' });
     const code = codeForOption('libcluster', 'other', 'cluster', await mixProjectAt(cwd));
-    return (await checkedCode(code, cwd)).notes.join('\n');
+    return (await checkedCode(code, cwd)).notes.map(({ text }) => text).join('\n');
   };
   const notes = await notesWith(fresh);
   assert.match(notes, /makes the project a cluster/);
@@ -475,13 +475,14 @@ test('a store cites the autoscaler, other platforms and the path of the release'
     'k8s/hpa.yaml': 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: store}, maxReplicas: 9}\n',
   });
   const { notes, lines } = await generate(cwd, 'ra');
-  assert.match(notes.join(), /a service in `compose.prod.yaml`/);
+  assert.match(JSON.stringify(notes), /a service in `compose.prod.yaml`/);
   assert.match(lines('k8s/hpa.yaml'), /minReplicas/);
   assert.match(lines('k8s/app.yaml'), /- \/opt\/shop\/bin\/shop\n/);
 });
 
 test('the steps name Boundary', async (t) => {
-  const notesFor = async (dependency: string) => (await generate(directory(t, application(dependency, '')), 'ra')).notes.join();
+  const notesFor = async (dependency: string) =>
+    (await generate(directory(t, application(dependency, '')), 'ra')).notes.map(({ text }) => text).join();
   assert.match(await notesFor('{:boundary, "~> 0.10"}'), /uses Boundary/);
   assert.doesNotMatch(await notesFor(''), /Boundary/);
 });

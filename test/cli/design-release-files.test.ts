@@ -20,7 +20,13 @@ async function generate(t: TestContext, files: Files, folder = '', platform?: 'k
   const project = await mixProjectAt(path.join(directory(t, files), folder));
   const code = codeForOption('ra', 'other', 'stock', project, platform && { platform });
   const after: Files = { ...files, ...Object.fromEntries(code.files.map((file) => [path.posix.join(folder, file.path), file.text])) };
-  return { after, steps: code.notes.filter((note) => /image would lack|does not copy/.test(note)).join('\n') };
+  return {
+    after,
+    steps: code.notes
+      .map(({ text }) => text)
+      .filter((note) => /image would lack|does not copy/.test(note))
+      .join('\n'),
+  };
 }
 
 test('a step gives the line that brings a new file into the image', async (t) => {

@@ -273,7 +273,7 @@ test('the tabs contain the whole evaluation and every generated file, and work w
     const compared = options.map(({ name, why, pros, cons }) => [name, why, pros, cons]);
     for (const part of textsOf([
       rest,
-      code.notes,
+      code.notes.map(({ text }) => text),
       code.tested?.text,
       compared,
       algorithms.map(({ option: _option, ...verdict }) => verdict),

@@ -48,7 +48,7 @@ export async function previewGeneratedFiles(
   const { code, selected, evaluation } = reportOf(decision, project);
   const [first] = code.files;
   if (!first && !code.manual && !code.requirements)
-    return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
+    return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes.map(({ text }) => text)].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
   const changes = await changesFor(code, (path) => textOf(uriOf(path)));
   const conflict = conflictIn(changes);

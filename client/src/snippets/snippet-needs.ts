@@ -24,7 +24,7 @@ import { bullets, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
 import { unreadProjectText } from '../../../design/code/code';
-import { withOutlook } from '../../../design/code/outlook';
+import { outlookNotes } from '../../../design/code/outlook';
 import { type SnippetOffer, snippetOffers, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
@@ -164,8 +164,8 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
-  const { notes } = edits.length > 0 ? withOutlook({ notes: offer.notes }, await outlookIn(folder, edits), true) : offer;
-  const steps = [...notes, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
+  const outlook = edits.length > 0 ? outlookNotes(await outlookIn(folder, edits), true) : [];
+  const steps = [...offer.notes, ...outlook, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
   if (document.isUntitled) steps.push('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
   if (edits.length === 0) return void (await showNextSteps(page));

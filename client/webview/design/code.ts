@@ -25,7 +25,7 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
     <h2>Files</h2>
     ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
-    ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
+    ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes.map(({ text }) => text)]) : nothing}
     ${
       requirements.length > 0
         ? html`<p>The deployment must meet these requirements. The preview of the files says what to do before you deploy.</p>

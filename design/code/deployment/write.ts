@@ -144,7 +144,7 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   const script = startedBy === 'release' && !scriptIgnoredBy ? scriptLines(cluster, layout, platform, setsIpv6, earlier) : '';
   if (script) put({ path: facts.script, text: script, what: 'Sets the node up for discovery.' });
   if (script && earlier === undefined) {
-    draft.notes.push('If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');
+    draft.note('code', 'If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');
     if (lacksIpv6 && !setsIpv6) draft.note('deploy', 'If the database is on the private network of Fly.io, set `ECTO_IPV6=true`.');
   }
   for (const manifest of layout.manifests ?? []) put(manifest);

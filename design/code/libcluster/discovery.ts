@@ -35,7 +35,8 @@ export function addKeeper({ project, draft, starts, write }: InstallTarget): Pic
     draft.edit(path, applyEdits(text, edits), 'Starts libcluster under the keeper.');
   }
   if (plain.length === 0)
-    draft.notes.push(
+    draft.note(
+      'code',
       'Your `Cluster.Supervisor` was not changed. If it is a permanent child, a crashing strategy stops the application: give it to the module of `libcluster-keeper` as `child:`.',
     );
   return { pieces: plain.length > 0 ? [keeperPiece] : [], children: [] };

@@ -35,15 +35,17 @@ export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = t
   const [instance] = instances;
   const job = /crontab: \[(.*)\]\}/.exec(write(template))?.[1];
   if (migrations.length === 0 && !hasOwnMigration)
-    draft.notes.push(
+    draft.note(
+      'code',
       `No migration for Oban was found in ${project.migrationsFolder ?? 'priv/repo/migrations'}, and none was written: its rollback would drop the jobs that you may have. If the database has no \`oban_jobs\`, add a migration that calls \`Oban.Migration.up()\`.`,
     );
   if (instance) {
-    draft.notes.push(...instanceNotes(instance, instances));
+    draft.note('code', ...instanceNotes(instance, instances));
     if (runsJobs) extendInstance(instance, job, target);
   } else {
     const settings = block.replace(/^\s*#.*\n/gm, '').replace(/\s+/g, ' ');
-    draft.notes.push(
+    draft.note(
+      'code',
       `${signs[0] ?? 'The supervision tree'} names Oban, but its setup was not found, so none was added. If Oban does not run yet, add \`${settings}\` to config.exs, \`${write('config :my_app, Oban, testing: :manual')}\` to test.exs, and \`${write(obanChild)}\` to the supervision tree.`,
       ...(runsJobs ? [`If Oban runs already, add ${missingOptions(job, '').join(', ')} to its options, or the job never runs.`] : []),
       unknownNameNote,
@@ -66,7 +68,7 @@ function withDatabaseEngine(recipe: Recipe, { project, draft }: InstallTarget): 
     ([path, text, what]): RecipeFile => [path, text.replace('  repo:', `  engine: ${engine},\n  repo:`), what],
   );
   if (engine !== engines.MySQL) return { ...recipe, pieces };
-  draft.notes.push('On MySQL, Oban needs version 2.19 or later, and MySQL 8.4.');
+  draft.note('code', 'On MySQL, Oban needs version 2.19 or later, and MySQL 8.4.');
   return { ...recipe, pieces, requirements: { oban: '~> 2.19', ...recipe.requirements } };
 }
 
@@ -102,7 +104,8 @@ function extendInstance({ name = 'Oban', config, inline }: ObanInstance, job: st
   const present = [inline, ...settings.map(({ path, value }) => slice(maskLiterals(target.draft.read(path) ?? ''), value))].join('\n');
   const parts = missingOptions(job, present);
   if (parts.length > 0)
-    target.draft.notes.push(
+    target.draft.note(
+      'code',
       `\`${name}\` is started with options that are not in the configuration. Add ${parts.join(', ')} there, or ${parts.length === 1 && parts[0]?.includes(lifelinePluginEntry) ? 'the job of a node that dies stays `executing`' : 'the job never runs'}.`,
     );
 }
@@ -128,13 +131,14 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
     !has(/Lifeline\b|\blifeline:/) &&
     addToOptionList(target, config, 'plugins', lifelinePluginEntry, 'the job of a node that dies stays `executing`')
   )
-    draft.notes.push(
+    draft.note(
+      'code',
       'Lifeline applies to all your Oban jobs: one that runs for more than 30 minutes is started again. Raise `rescue_after` if you have such jobs.',
     );
   if (job === undefined || has(new RegExp(`${write('MyApp.Thing').replaceAll('.', '\\.')}(?![\\w.])`))) return;
   const harm = 'it is never scheduled';
   if (has(/\bcrontab:/)) addToOptionList(target, config, 'crontab', job, harm);
-  else if (has(/Cron\b|\bcron:/)) draft.notes.push(`Add \`${job}\` to the crontab of Oban, or ${harm}.`);
+  else if (has(/Cron\b|\bcron:/)) draft.note('code', `Add \`${job}\` to the crontab of Oban, or ${harm}.`);
   else addToOptionList(target, config, 'plugins', `{Oban.Plugins.Cron, crontab: [${job}]}`, harm);
 }
 
@@ -145,7 +149,7 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
 function addToOptionList(target: InstallTarget, config: ObanInstance['config'], key: string, entry: string, harm: string): boolean {
   const { draft } = target;
   const what = 'Extends the settings of Oban.';
-  const byHand = (path: string) => draft.notes.push(`Add \`${entry}\` to \`${key}:\` of Oban in ${path}, or ${harm}.`);
+  const byHand = (path: string) => draft.note('code', `Add \`${entry}\` to \`${key}:\` of Oban in ${path}, or ${harm}.`);
   let [isSet, isChanged] = [false, false];
   // Edit in reverse order, so that the remaining offsets stay valid.
   for (const { path, options, value } of [...settingsOf(config, target)].reverse()) {

@@ -316,7 +316,7 @@ function codeOfPair(kind: KindId, option: string, answers: Decision['situation']
   if (none !== undefined) return 'none';
   const limit = recipeLimitationOf(kind, option as OptionId);
   const doc = moduledoc(files.find(({ path }) => path.startsWith('lib/') && !/\/(application|repo)\.ex$/.test(path))?.text ?? '');
-  return `${doc ? templates.get(doc) : 'settings'}${limit && 'note' in limit && notes.includes(limit.note) ? ' + note' : ''}`;
+  return `${doc ? templates.get(doc) : 'settings'}${limit && 'note' in limit && notes.some(({ text }) => text === limit.note) ? ' + note' : ''}`;
 }
 
 for (const kind of Object.keys(kinds) as KindId[])
@@ -385,9 +385,16 @@ test('above its measured rate Raft stays the design, and its code is written onl
     ['state', 'raft-groups', 200, 2_000],
   ] as const) {
     const warns = (writesPerSecond: number) =>
-      codeForDecision(decide({ ...stock, kind, option, nodes, writesPerSecond }), project).notes.some((note) => /does not fit/.test(note));
+      codeForDecision(decide({ ...stock, kind, option, nodes, writesPerSecond }), project).notes.some(({ text }) =>
+        /does not fit/.test(text),
+      );
     assert.deepEqual([warns(most), warns(most + 1)], [false, true], `${kind} ${option} ${nodes}`);
   }
   // The scheduler's election logs nothing for a job.
-  assert.doesNotMatch(codeForDecision(decide({ kind: 'job', option: 'ra', writesPerSecond: 1_000 }), project).notes.join(), /does not fit/);
+  assert.doesNotMatch(
+    codeForDecision(decide({ kind: 'job', option: 'ra', writesPerSecond: 1_000 }), project)
+      .notes.map(({ text }) => text)
+      .join(),
+    /does not fit/,
+  );
 });

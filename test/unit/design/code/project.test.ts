@@ -61,7 +61,12 @@ const factsOf = (files: Files, now = Date.UTC(2026, 9, 5, 12)) => factsAt(files,
 async function generate(files: Files, option: OptionId, kind: string, answers: Answers = {}, now?: number) {
   const code = codeForOption(option, kind, 'mail', await factsOf(files, now), answers);
   const after: Files = { ...files, ...Object.fromEntries(code.files.map(({ path, text }) => [path, text])) };
-  return { code, after, text: (path: string) => after[path] ?? assert.fail(`no ${path}`), notes: code.notes.join('\n') };
+  return {
+    code,
+    after,
+    text: (path: string) => after[path] ?? assert.fail(`no ${path}`),
+    notes: code.notes.map(({ text }) => text).join('\n'),
+  };
 }
 
 const migrationsOf = ({ files }: GeneratedCode) => files.map(({ path }) => path).filter((path) => path.includes('migrations'));
@@ -569,7 +574,7 @@ test('design names are transliterated into module names, with a note if letters 
     ['Склад api', 'Api', true],
   ] as const) {
     const code = codeForDecision(decide({ kind: 'inventory', name }), project);
-    assert.deepEqual([code.module, code.notes.some((note) => note.includes('Latin letters'))], [`Shop.${module}`, isNoted]);
+    assert.deepEqual([code.module, code.notes.some(({ text }) => text.includes('Latin letters'))], [`Shop.${module}`, isNoted]);
   }
 });
 

@@ -102,7 +102,7 @@ test('the recommended option and the runner-up meet the requirements, and the co
       if (one) for (const requirement of brokenRequirements(kind, answers, one)) faults.add(`${kind}: ${one.option} breaks ${requirement}`);
     const { files, notes, none, dependencies } = codeForSelection(decision, project);
     const where = JSON.stringify(decision.situation);
-    assert.doesNotMatch(notes.join(), /starting point/, where);
+    assert.doesNotMatch(JSON.stringify(notes), /starting point/, where);
     assert.equal(files.length === 0, none !== undefined, where);
     if (answers.runs?.includes('embedded')) assert.doesNotMatch(dependencies.map(({ name }) => name).join(), /ecto|redix/, where);
     if (none) continue;
