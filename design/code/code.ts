@@ -43,10 +43,14 @@ export function codeForDecision({ situation, recommended, chosen = recommended }
   if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
   const code = codeForOption(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
-  const overload = known && loadLimitationOf(kind as KindId, option, answers);
+  const overload = known && loadLimitationOf(kind as KindId, option, answers, recipe);
   if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
   if (overload && situation.option !== option)
-    return { ...noCode(name, { app, ...project }), none: `${overload} To get this code anyway, give \`option: ${option}\`.` };
+    return {
+      ...noCode(name, { app, ...project }),
+      withheld: true,
+      none: `${overload} To get this code anyway, give \`option: ${option}\`.`,
+    };
   const isRenamed =
     given.trim() !== '' && (!isSpelled || hasNonLatinLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;

@@ -179,24 +179,44 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
 };
 
-/** The commands a second for which one member holds two hours of replies. docs/contributing/design.md has the measurement. */
-const raftCommandsPerSecond = 200;
+/** The commands a second of one group. docs/contributing/design.md has the measurements. */
+const raftRates = {
+  /** At which one member holds two hours of replies. */
+  remembered: 200,
+  /** For the inventory, which keeps no replies for its orders. */
+  bounded: 2_000,
+  /** In a short peak, which only the leader's speed limits. */
+  peak: 5_000,
+};
 
-/** The changes a second that the generated Raft code holds, or undefined if it does not log a command for each. */
-function raftRateOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): number | undefined {
+/** How many changes of the user's one command a second allows, or undefined if the code does not log a command for each. */
+function raftFactorOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): number | undefined {
   if (kind === 'leader' || kind === 'job') return undefined;
   // Each of the 64 groups is on three nodes. They are placed by hash, so this allows for a node with twice its share.
-  if (option === 'raft-groups') return raftCommandsPerSecond * Math.max(1, Math.floor(Math.min(nodes, 64) / 6));
+  if (option === 'raft-groups') return Math.max(1, Math.floor(Math.min(nodes, 64) / 6));
   if (option !== 'ra' && option !== 'followers') return undefined;
   // A lock is taken with one command, and released with another.
-  return kind === 'lock' ? raftCommandsPerSecond / 2 : raftCommandsPerSecond;
+  return kind === 'lock' ? 1 / 2 : 1;
 }
 
-/** Says that the generated code does not fit the load, although its design may. */
-export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answers): string | undefined {
-  const [most, { writesPerSecond = 0 }] = [raftRateOf(kind, option, answers), answers];
-  if (most === undefined || writesPerSecond <= most) return undefined;
-  return `The generated code does not fit ${amountOf('writesPerSecond', writesPerSecond)}: it holds ${thousandsFormat.format(most)}, because each member remembers two hours of replies. Raft can do more with a state machine that remembers less, such as the snippet \`ra-machine\`, whose retries must come within 10,000 commands.`;
+/** Says that the generated code does not fit the load, although its design may. `recipe` is the key of the option's recipe. */
+export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answers, recipe: string = kind): string | undefined {
+  const factor = raftFactorOf(kind, option, answers);
+  if (factor === undefined) return undefined;
+  const { writesPerSecond = 0, sustainedWrites } = answers;
+  const isBounded = option === 'ra' && recipe === 'inventory';
+  const [lasting, peak] = [factor * (isBounded ? raftRates.bounded : raftRates.remembered), factor * raftRates.peak];
+  const misfit = (rate: number) => `The generated code does not fit ${amountOf('writesPerSecond', rate)}`;
+  if (writesPerSecond > peak)
+    return `${misfit(writesPerSecond)}: it holds ${thousandsFormat.format(lasting)}, or ${thousandsFormat.format(peak)} in a short peak. Beyond that, measure it on your own machines.`;
+  const rate = sustainedWrites ?? writesPerSecond;
+  if (rate <= lasting) return undefined;
+  const why = isBounded
+    ? 'the most that was measured for longer than a short peak.'
+    : 'because each member remembers two hours of replies. The snippet `ra-machine` remembers less: its retries must come within 10,000 commands.';
+  const ask =
+    sustainedWrites === undefined ? ' If the peak is short, answer `sustainedWrites` with the average of the busiest two hours.' : '';
+  return `${misfit(rate)}: it holds ${thousandsFormat.format(lasting)}, ${why}${ask}`;
 }
 
 export function recipeLimitationOf(kind: KindId, option: OptionId): RecipeLimitation | undefined {

@@ -1,6 +1,7 @@
 /** Derives from a snippet's code, and from the wizard's recipe for it, what must be set up around it. All names are sample names. */
 import type { OptionId } from '../decide/ids';
 import { settingsIn } from './config-file';
+import { productionCodeOf } from './deployment/existing';
 import { addKeeper, discoveryChild, discoveryChildFor, keeperModule, needsKeeper } from './libcluster/discovery';
 import { mainModulePath, type Recipe, type RecipeFile } from './recipe';
 import { recipes } from './recipes';
@@ -32,7 +33,12 @@ export function recipeAround(snippet: Snippet, snippets: readonly Snippet[], sta
 export function withTopology(recipe: Recipe, snippets: readonly Snippet[], project: ProjectFacts): Recipe {
   const topology = snippets.find(({ prefix }) => prefix === 'libcluster-topology');
   if (!topology) return recipe;
-  const settings = sampleOf(topology).replace(/^# To start three nodes.*\n(?:#.*\n)*/m, '');
+  const whole = sampleOf(topology).replace(/^# To start three nodes.*\n(?:#.*\n)*/m, '');
+  // A release that does not boot without its list of nodes never reaches the branch for an empty one.
+  const isListed = [productionCodeOf(project), ...recipe.pieces.map(([, text]) => text)].some((text) =>
+    text.includes('raise("CLUSTER_NODES'),
+  );
+  const settings = isListed ? whole.replace(/^else\n.*^end$/ms, 'end') : whole;
   return {
     ...recipe,
     needs: [...recipe.needs, 'libcluster'],

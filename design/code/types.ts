@@ -16,6 +16,8 @@ export interface GeneratedCode {
   readonly children?: readonly string[];
   /** Explains why there are no files. */
   readonly none?: string | undefined;
+  /** Set if `files` is empty because the load is beyond the code's limit. */
+  readonly withheld?: true;
   /** Set if `files` is empty only because the project already has everything, or because it is an umbrella root. */
   readonly exists?: true;
   /** The packages that the files need and that the project does not list. */

@@ -248,8 +248,8 @@ export function irrelevantAnswers(situation: Situation): readonly QuestionId[] {
     );
   };
   const given = outcome({});
-  // `nodes`, `count` and `platform` always matter, because they shape the generated code.
-  const used = ['nodes', 'count', 'platform', ...Object.keys({ ...kind.normal, ...commonDefaults })];
+  // These always matter, because they shape or limit the generated code.
+  const used = ['nodes', 'count', 'platform', 'sustainedWrites', ...Object.keys({ ...kind.normal, ...commonDefaults })];
   return (Object.keys(answersOf(situation)) as QuestionId[]).filter(
     (id) => !used.includes(id) && questions[id].usual.every(([value]) => outcome({ [id]: value }) === given),
   );

@@ -21,6 +21,7 @@ export interface Answers {
   readonly nodes?: number;
   readonly regions?: boolean;
   readonly writesPerSecond?: number;
+  readonly sustainedWrites?: number;
   readonly count?: number;
   readonly gigabytes?: number;
   readonly twice?: 'harmless' | 'refused' | 'merges' | 'damage';
@@ -48,7 +49,7 @@ export interface Answers {
 }
 
 export type QuestionId = keyof Answers;
-export type NumericQuestionId = 'nodes' | 'writesPerSecond' | 'count' | 'gigabytes';
+export type NumericQuestionId = 'nodes' | 'writesPerSecond' | 'sustainedWrites' | 'count' | 'gigabytes';
 
 export const questions = parseQuestions(page) as Readonly<Record<QuestionId, QuestionDefinition>>;
 

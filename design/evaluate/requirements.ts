@@ -14,7 +14,7 @@ import type { LabelledText } from '../shared/labelled';
 export const assumedNodes = 3;
 
 /** The questions listed under "Scale", in addition to the node count. */
-export const loadQuestions: readonly NumericQuestionId[] = ['writesPerSecond', 'count', 'gigabytes'];
+export const loadQuestions: readonly NumericQuestionId[] = ['writesPerSecond', 'sustainedWrites', 'count', 'gigabytes'];
 
 /** Summarizes the project's database and clustering libraries. `module` is the module that the decision generates. */
 export function currentStateOf({ app, dependencies, database, defined, isUnread }: ProjectFacts, module: string): string {

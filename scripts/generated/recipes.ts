@@ -108,17 +108,26 @@ The function covers all stores of the project, also older ones. The wizard adds 
 - A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can, and delete that pod.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
+Deploy only while all members are ready: with \`Parallel\`, a rollout stops the next pod even if another is down. Kubernetes 1.33 also ignores \`minReadySeconds\` then, so a StatefulSet without the probe does not get that policy.
+
 The probe was tested on real releases, but not on Kubernetes.
 
 ### Measured limits
 
 | Code | Limit | Beyond it |
 | --- | --- | --- |
-| \`ra\`, \`followers\` | 200 commands a second, with 3 GB on each member. A lock takes two commands. | Commands time out while a member copies its two hours of replies. |
+| The inventory on \`ra\` | 2,000 commands a second, of which 200 are deliveries. An order takes two commands. | Not measured. |
+| Other code on \`ra\`, \`followers\` | 200 commands a second, with 3 GB on each member. A lock takes two commands. | Commands time out while a member copies its two hours of replies. |
 | \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The replies outgrow those 3 GB. |
 | \`delta-crdt\` | 20,000 entries on up to 5 nodes, or 4,000 on up to 20 | Writes time out on a node that has just joined. |
 
-Even at Raft's limit, commands can wait four seconds for a snapshot, every five to ten minutes. Above its rate, the wizard may still recommend Raft as a design. It says that the code does not fit, and writes it only if you name the option. See [the measurements](contributing/design.md#measure-a-limit).
+Raft's rates are averages over two hours. A short peak may reach 5,000 commands a second, if you give that average:
+
+\`\`\`sh
+netsplit decide --kind state --set runs=none --set writesPerSecond=3000 --set sustainedWrites=150 --code .
+\`\`\`
+
+Above a limit, \`--code\` writes nothing and fails, unless you name the option. With two hours of replies, commands can wait four seconds for a snapshot. See [the measurements](contributing/design.md#measure-a-limit).
 
 ### How the code was tested
 

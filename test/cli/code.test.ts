@@ -37,6 +37,21 @@ for (const eol of ['\n', '\r\n'])
       assert.match(textsIn(applied).join(''), /\{:ra, [\s\S]*config :ra,[\s\S]*Shop\.Inventory\.Raft/);
     });
 
+test('--code fails if the load withholds the code, but not for a short peak, a diff or a rerun', async (t) => {
+  const cwd = directory(t, project);
+  const busy = ['decide', '--kind', 'state', '--set', 'runs=none', '--set', 'writesPerSecond=3000', '--code', '.'];
+  const { status, stderr } = await netsplit(busy, { cwd });
+  assert.equal(status, 2);
+  assert.match(stderr, /answer `sustainedWrites`.*was not written/s);
+  const short = [...busy, '--set', 'sustainedWrites=150'];
+  for (const again of [short, [...short, '--apply'], short]) {
+    const run = await netsplit(again, { cwd });
+    assert.equal(run.status, 0, run.stderr);
+    assert.doesNotMatch(run.stderr, /has no effect/);
+  }
+  assert.ok(existsSync(path.join(cwd, 'lib/shop/state/machine.ex')));
+});
+
 test('--apply writes nothing where a module of that name exists, or one file cannot be written', async (t) => {
   for (const [file, message] of [
     ['lib/shop/inventory.ex', /nothing was written: lib\/shop\/inventory\.ex already exists/],

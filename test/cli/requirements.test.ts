@@ -307,3 +307,24 @@ for (const platform of ['hosts', undefined] as const)
       ],
       platform,
     );
+
+test('only a StatefulSet with the startup probe is Parallel, and its pause then depends on the version', async (t) => {
+  const topology = `import Config
+config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Kubernetes.DNSSRV, config: [service: "peers", application_name: "shop", namespace: "default"]]]
+`;
+  const generated = async (files: Files, option: OptionId) => {
+    const code = await codeIn(t, files, option, 'kubernetes');
+    const after = { ...files, ...Object.fromEntries(code.files.map(({ path, text }) => [path, text])) };
+    return { code, after, manifest: after['k8s/shop.yaml'] ?? '' };
+  };
+  const cart = await generated({ ...base, 'config/runtime.exs': topology }, 'delta-crdt');
+  assert.match(cart.manifest, /kind: StatefulSet.*minReadySeconds/s);
+  assert.doesNotMatch(cart.manifest, /Parallel/);
+
+  const raft = await generated(base, 'ra');
+  assert.match(raft.manifest, /Deploy only while all pods are ready.*Parallel.*startupProbe/s);
+  const { status, action } = (await codeIn(t, { ...base, ...statefulSet }, 'delta-crdt')).result('time-to-sync');
+  assert.deepEqual([status, /1\.34/.test(action)], ['unknown', true]);
+  const both = await generated(Object.fromEntries(Object.entries(raft.after).filter(([path]) => !path.includes('cart'))), 'delta-crdt');
+  assert.equal(both.code.result('time-to-sync').status, 'unknown');
+});

@@ -79,7 +79,7 @@ Answers in YAML; only \`kind\` is required:
   name: seat reservations
 ${furtherQuestions.map(({ id, text, choices }) => `  ${`${id}: …`.padEnd(22)}# ${text}${choices ? ` (${choices.map((one) => one.id).join(', ')})` : ''}`).join('\n')}
 
-Exit status: 0 success; 2 error.
+Exit status: 0 success; 2 error, or the code for --code does not fit the load.
 `;
 
 export const decide = defineCommand({ summary: 'choose between consistency and availability for a component', help, flags, run });
@@ -120,7 +120,10 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
       terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),
     );
   // Write the code last, so that a failure there does not lose a decision that took many answers.
-  if (directory !== undefined) await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host, workspace);
+  if (directory === undefined) return 0;
+  await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host, workspace);
+  const { decision } = reports.find(({ code }) => code.withheld) ?? {};
+  if (decision) throw new Failure(`the code for “${titleOf(decision.situation)}” was not written, because it does not fit the load.`);
   return 0;
 }
 

@@ -15,7 +15,8 @@ import {
   isSet,
   type Layout,
   lines,
-  statefulSetLines,
+  parallelPolicy,
+  recreating,
   syncSeconds,
   volumeClaim,
 } from './layout';
@@ -107,9 +108,12 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   notes.push(`Put your image, and the other variables that your application needs, into ${backtickedName(path)}.`);
   if (cluster.isStable && !cluster.deployed[0]?.executable)
     notes.push('In the `startupProbe`, set the path that the release has in your image. With a wrong path, no pod becomes ready.');
+  if (cluster.isStable) notes.push('Deploy only while all members are ready: a rollout stops the next pod even if another is down.');
   if (isStateful)
     notes.push('If the cluster’s domain is not `cluster.local`, set libcluster’s `CLUSTER_DOMAIN`, and change it in the start script.');
   if (!cluster.deployed[0]?.cookie) notes.push(`Create the cookie once: \`${createCookieSecret(name)}\`.`);
+  if (workload?.kind === 'StatefulSet' && isStateful && workload.isParallel !== cluster.isStable)
+    notes.push(recreating('`podManagementPolicy`'));
   if (isStateful && workload?.kind === 'Deployment')
     notes.push(`Once the StatefulSet runs, delete the Deployment \`${name}\`: applying the one does not remove the other.`);
   if (isStateful && workload?.kind === 'Deployment' && workload.autoscalerPlace)
@@ -138,7 +142,8 @@ function workloadSpec(cluster: Cluster, { workload, name, service, isStateful, n
     `replicas: ${Math.max(workload?.replicas || cluster.nodes, cluster.members)}`,
     '# Gives a new node time to copy state before the next one stops.',
     `minReadySeconds: ${syncSeconds}`,
-    isStateful ? statefulSetLines(service) : block('strategy', block('rollingUpdate', 'maxSurge: 1', 'maxUnavailable: 0')),
+    isStateful ? `serviceName: ${service}` : block('strategy', block('rollingUpdate', 'maxSurge: 1', 'maxUnavailable: 0')),
+    cluster.isStable && parallelPolicy,
     block('selector', block('matchLabels', `app: ${name}`)),
     block(
       'template',

@@ -86,8 +86,13 @@ export const createCookieSecret = (workload: string, namespaceFlag = ''): string
 /** How long a rollout pauses after each new pod. */
 export const syncSeconds = 30;
 
-export const statefulSetLines = (service: string): string =>
-  `serviceName: ${service}\n# A member that waits for a majority must not hold back the others.\npodManagementPolicy: Parallel`;
+/** Only for pods with the startup probe: Kubernetes 1.33 ignores `minReadySeconds` beside it. */
+export const parallelPolicy = `# A member that waits for a majority must not hold back the others.
+# Deploy only while all pods are ready: a rollout stops the next one even if another is down.
+podManagementPolicy: Parallel`;
+
+export const recreating = (change: string): string =>
+  `Kubernetes cannot change ${change} of a running StatefulSet: delete it with \`--cascade=orphan\`, and apply it again.`;
 
 export const diskOwner = block('securityContext', '# Lets a user other than root write to the disk.', 'fsGroup: 65534');
 

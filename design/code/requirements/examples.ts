@@ -120,9 +120,6 @@ export const withUnreadDiscovery =
 export const hasUnreadNetwork = (subject: Subject): boolean =>
   hasUnreadDiscovery(subject) && subject.node.name !== undefined && subject.node.identity.host === 'unknown';
 
-export const recreating = (change: string): string =>
-  `Kubernetes cannot change ${change} of a running StatefulSet: delete it with \`--cascade=orphan\`, and apply it again.`;
-
 /** Names the node after its address, or with a name that outlasts a deploy. */
 export function nameExamples(subject: Subject, form: 'address' | 'stable'): readonly Example[] {
   const { needs, node, platform } = subject;

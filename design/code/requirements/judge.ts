@@ -58,7 +58,7 @@ export function judged(
 }
 
 function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): RequirementResult {
-  const { text: requirement, guide, fault: faultOf, isOfWorkload } = requirements[id];
+  const { text: requirement, guide, fault: faultOf, isOfWorkload, dependsOnVersion } = requirements[id];
   const { node, needs, platform } = subject;
   const fault = faultOf(subject);
   const {
@@ -75,7 +75,7 @@ function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): Re
   const isSealed = isOfWorkload
     ? others.every((path) => path === node.script || setup.imagePaths?.includes(path))
     : others.length === 0 && needs.ownsDiscovery;
-  if (!fault && isSealed && needs.ownPaths.includes(node.container?.path ?? ''))
+  if (!fault && isSealed && !dependsOnVersion?.(subject) && needs.ownPaths.includes(node.container?.path ?? ''))
     return { ...common, status: 'met', reason: 'The generated files see to it.', action: rest.action };
   // An example for a platform or a workload that is not identified could break a deployment that works.
   const isIdentified = node.container || platform === 'hosts' || platform === 'fly';

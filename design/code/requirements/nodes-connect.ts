@@ -1,7 +1,7 @@
 import type { Discovery, FormationRemark } from '../../../core/libraries/release-setup';
 import { backtickedName } from '../../../core/text/markdown';
 import { joinWithAnd } from '../../../core/text/words';
-import { block, headlessService, ipv6Line } from '../deployment/layout';
+import { block, headlessService, ipv6Line, recreating } from '../deployment/layout';
 import { evaluating } from './commands';
 import {
   hasUnreadDiscovery,
@@ -10,7 +10,6 @@ import {
   nameExamples,
   namespaceField,
   newServicesOf,
-  recreating,
   scriptExamples,
   stableNamesOf,
   type Variables,

@@ -1,7 +1,7 @@
 import { joinWithAnd } from '../../../core/text/words';
-import { block, directoryFor, diskOwner, lines, volumeClaim } from '../deployment/layout';
+import { block, directoryFor, diskOwner, lines, recreating, volumeClaim } from '../deployment/layout';
 import { onNode } from './commands';
-import { inManifest, inService, podTemplate, recreating, variableLines } from './examples';
+import { inManifest, inService, podTemplate, variableLines } from './examples';
 import type { Guide, Requirement, Subject } from './types';
 import { isMissing } from './variables';
 

@@ -1,9 +1,9 @@
 /** Two requirements on what a deploy waits for before it stops the next node. */
 import { joinWithAnd } from '../../../core/text/words';
-import { block, syncSeconds } from '../deployment/layout';
+import { block, recreating, syncSeconds } from '../deployment/layout';
 import { probeFor } from '../startup-probe/probe';
 import { rpcFaultOf, rpcOf } from './commands';
-import { inManifest, podTemplate, recreating } from './examples';
+import { inManifest, podTemplate } from './examples';
 import type { Fault, Guide, Requirement, Subject } from './types';
 
 /** Discovery looks for new nodes every five seconds, and the copies sync after that. */
@@ -12,13 +12,25 @@ const leastSyncSeconds = 15;
 const lostCopy = 'the last copy can stop before a new node has the data';
 const lostMajority = 'two members can be away together, and the rest can lack a majority';
 
+/** With `podManagementPolicy: Parallel`, a rollout stops the next pod even if another is down. */
+const whileAllReady = 'Deploy only while all members are ready.';
+
 export const timeToSync: Requirement = {
   text: 'A deploy gives each new node time to copy the data.',
   isOfWorkload: true,
+  dependsOnVersion: mayNotPause,
   guide(subject) {
     const { needs, platform } = subject;
     const reason = `Otherwise ${lostCopy}.`;
     const examples = [inManifest(subject, block('spec', `minReadySeconds: ${syncSeconds}`))];
+    if (mayNotPause(subject))
+      return {
+        action: `Use \`minReadySeconds: ${syncSeconds}\` on Kubernetes 1.34 or later: 1.33 ignores it beside \`podManagementPolicy: Parallel\`.`,
+        advice: `On an older one, remove that policy, unless a \`startupProbe\` waits for other pods. ${recreating('that policy')} If it must stay, replace the pods by hand, with \`updateStrategy: {type: OnDelete}\`.`,
+        check: { command: 'kubectl version', expect: 'The server must be 1.34 or later.' },
+        reason,
+        examples,
+      };
     if (platform === 'kubernetes') return { action: `Use a rolling update with \`minReadySeconds: ${syncSeconds}\`.`, reason, examples };
     if (!needs.health) return { action: `Let a deploy pause for ${syncSeconds} seconds after each new node.`, reason };
     const action = `Let a deploy wait for a health check that passes once \`${needs.health.call}\` is true.`;
@@ -58,9 +70,13 @@ export const rolloutWaits: Requirement = {
         reason,
       };
     if (isCalled(subject))
-      return { action: 'Use a rolling update, which waits for the `startupProbe`.', advice: after(restartAdviceFor(subject)), reason };
+      return {
+        action: `Use a rolling update, which waits for the \`startupProbe\`. ${whileAllReady}`,
+        advice: after(restartAdviceFor(subject)),
+        reason,
+      };
     return {
-      action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}. It replaces any that the container has.`,
+      action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}. It replaces any that the container has. ${whileAllReady}`,
       advice: after(restartAdviceFor(subject)),
       examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
       reason,
@@ -78,6 +94,11 @@ export const rolloutWaits: Requirement = {
 
 const isCalled = ({ node, needs: { health } }: Subject): boolean =>
   health !== undefined && (node.container?.rollout.probes ?? []).some((command) => command.includes(health.call.replace('()', '')));
+
+function mayNotPause(subject: Subject): boolean {
+  const { pod, rollout } = subject.node.container ?? {};
+  return pod?.isParallel === true && rollout?.strategy !== 'OnDelete' && !isCalled(subject);
+}
 
 /** No health check calls a function that this change adds, unless a file shows that it does. */
 function doesNotWait(subject: Subject, consequence: string): Fault | undefined {

@@ -1,5 +1,5 @@
 import { backtickedName } from '../../../core/text/markdown';
-import { block, statefulSetLines } from '../deployment/layout';
+import { block, parallelPolicy } from '../deployment/layout';
 import { evaluating } from './commands';
 import {
   changingNameOf,
@@ -56,7 +56,7 @@ export const stableName: Requirement = {
         examples: [
           inManifest(
             subject,
-            `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`,
+            `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', `serviceName: ${headlessServiceOf(subject)}`, parallelPolicy, namespace)}`,
           ),
           ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),
           ...examples,

@@ -105,6 +105,8 @@ export interface Requirement {
   readonly isForMembers?: true;
   /** Set if only the workload's manifest decides, and no image or start script. */
   readonly isOfWorkload?: true;
+  /** Whether it rests on the platform's version, which no file shows. */
+  readonly dependsOnVersion?: (subject: Subject) => boolean;
   guide(subject: Subject): Guide;
   fault(subject: Subject): Fault | undefined;
 }

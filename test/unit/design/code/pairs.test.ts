@@ -6,7 +6,7 @@ import { recipeLimitationOf } from '../../../../design/code/limits';
 import { decide } from '../../../../design/decide/decide';
 import type { KindId, OptionId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
-import type { Decision } from '../../../../design/decide/types';
+import type { Decision, Situation } from '../../../../design/decide/types';
 import { elixirFiles, readSource } from '../../../elixir/sources';
 
 const lock = {
@@ -368,27 +368,31 @@ test("the kind that a limit's `instead` text refers to generates the same templa
 test('above its measured rate Raft stays the design, and its code is written only on request', () => {
   const project = { dependencies: [], files: new Map<string, string>() };
   const stock = { kind: 'inventory', runs: ['embedded'] };
-  assert.equal(codeForDecision(decide({ ...stock, writesPerSecond: 200 }), project).none, undefined);
+  assert.equal(codeForDecision(decide({ ...stock, writesPerSecond: 2_000 }), project).none, undefined);
   const busy = decide({ ...stock, writesPerSecond: 50_000 });
   assert.equal(busy.recommended?.option, 'ra');
   const { files, none = '' } = codeForDecision(busy, project);
   assert.deepEqual(files, []);
-  assert.match(none, /^The generated code does not fit 50,000 changes a second: it holds 200,.*`option: ra`/);
+  assert.match(none, /^The generated code does not fit 50,000 changes a second: it holds 2,000, or 5,000 in a short peak.*`option: ra`/);
 
-  for (const [kind, option, nodes, most] of [
-    ['inventory', 'ra', 3, 200],
-    ['state', 'ra', 20, 200],
-    ['lock', 'ra', 3, 100],
-    ['metadata', 'followers', 30, 200],
-    ['state', 'raft-groups', 3, 200],
-    ['state', 'raft-groups', 30, 1_000],
-    ['state', 'raft-groups', 200, 2_000],
+  for (const [kind, option, nodes, most, peak] of [
+    ['inventory', 'ra', 3, 2_000, 5_000],
+    ['state', 'ra', 20, 200, 5_000],
+    ['lock', 'ra', 3, 100, 2_500],
+    ['metadata', 'followers', 30, 200, 5_000],
+    ['inventory', 'raft-groups', 3, 200, 5_000],
+    ['state', 'raft-groups', 30, 1_000, 25_000],
+    ['state', 'raft-groups', 200, 2_000, 50_000],
   ] as const) {
-    const warns = (writesPerSecond: number) =>
-      codeForDecision(decide({ ...stock, kind, option, nodes, writesPerSecond }), project).notes.some(({ text }) =>
-        /does not fit/.test(text),
-      );
-    assert.deepEqual([warns(most), warns(most + 1)], [false, true], `${kind} ${option} ${nodes}`);
+    const warning = (load: Situation) =>
+      codeForDecision(decide({ ...stock, kind, option, nodes, ...load }), project).notes.find(({ text }) => /does not fit/.test(text))?.text ??
+      '';
+    const what = `${kind} ${option} ${nodes}`;
+    assert.equal(warning({ writesPerSecond: most }), '', what);
+    assert.match(warning({ writesPerSecond: most + 1 }), /If the peak is short, answer `sustainedWrites`/, what);
+    assert.equal(warning({ writesPerSecond: peak, sustainedWrites: most }), '', what);
+    assert.match(warning({ writesPerSecond: peak, sustainedWrites: most + 1 }), /it holds/, what);
+    assert.match(warning({ writesPerSecond: peak + 1, sustainedWrites: 1 }), /in a short peak/, what);
   }
   // The scheduler's election logs nothing for a job.
   assert.doesNotMatch(

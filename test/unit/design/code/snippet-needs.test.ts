@@ -183,6 +183,11 @@ test('a module without a valid name gets only its package', async () => {
   }
 });
 
+test('ra-cluster gets no DNS branch, since its release does not boot without CLUSTER_NODES', async () => {
+  const settings = (await accept('ra-cluster', raft, fresh))[runtime] ?? '';
+  assert.deepEqual(settings.match(/(?<=Cluster\.Strategy\.)\w+/g), ['Epmd']);
+});
+
 test('settings and children that the project has are kept', async () => {
   const own = 'import Config\n\nconfig :ra, data_dir: ~c"/ra"\n';
   const partly = await accept('ra-cluster', raft, { ...fresh, 'config/config.exs': own });
