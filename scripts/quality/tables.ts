@@ -14,6 +14,7 @@ const labelTables = [
   'replication-findings.tsv',
   'clustered-findings.tsv',
   'recent-findings.tsv',
+  'small-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

@@ -96,13 +96,19 @@ test('the README has the figures of the quality page', () => {
     quality
       .split('\n')
       .find((row) => row.startsWith(`| ${label} |`))
-      ?.match(/(?<= )\d+(?= )/g) ?? [];
+      ?.slice(label.length + 3)
+      .match(/(?<= )\d+(?=[ ,])/g) ?? [];
   const [found, bugs] = countsIn('New public bugs');
   const [edits, good] = countsIn('Edits');
-  const [runs, right, incomplete, harmful] = countsIn('Runs of the wizard');
+  const [runs, right, , harmful] = countsIn('Three designs in each of 14 mostly small applications');
+  const [harderRuns, harderRight, , harderHarmful] = countsIn('Raft or a cart in ten applications, a harder sample');
   const [range = 'a range'] = /\d+ to \d+ %/.exec(quality) ?? [];
   const readme = proseOf('README.md').replace(/\s+/g, ' ');
-  const wizard = [`${right} of ${runs}`, `${incomplete} incomplete and ${harmful} harmful`];
+  const wizard = [
+    `${right} of ${runs}`,
+    `right and ${harmful} harmful;`,
+    `${harderRight} of ${harderRuns} were right and ${harderHarmful} harmful`,
+  ];
   for (const figures of [`${found} of ${bugs}`, range, `${good} of ${edits}`, ...wizard]) assert.ok(readme.includes(figures), figures);
 });
 
