@@ -8,7 +8,12 @@ const rowOf = (limit: Limit): string => `| ${limit.of} | ${rangeOf(limit)}${limi
 
 export const limitsSection = (): string => `## Input limits
 
-Input beyond a limit ends the command with exit status 2, unless its row says otherwise. The settings in race and drill files are checked after the project is compiled.
+\`\`\`console
+$ netsplit check --jobs 0
+netsplit: \`--jobs\` must be a whole number from 1 to 9999; got \`0\`.
+\`\`\`
+
+Input beyond a limit ends the command with exit status 2, unless its row says otherwise.
 
 | Input | Limit |
 | --- | --- |

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { splitShellWords } from '../../cli/src/action/words';
-import { commandsNeedingProcess, directory, git, netsplit, read, repository, write } from './netsplit';
+import { commandsNeedingProcess, directory, git, netsplit, read, write } from './netsplit';
 
 const mixProject = `defmodule Shop.MixProject do
   use Mix.Project
@@ -43,32 +43,37 @@ function shows(shown: string, printed: string): boolean {
 async function outputOf([program, ...args]: readonly string[], cwd: string): Promise<string> {
   if (program === 'cat') return read(cwd, args.join(' '));
   let printed = '';
-  if (program === 'git') git(cwd, ...args);
-  else if (program === 'netsplit') await netsplit(args, { cwd, env: { NO_COLOR: '1' }, terminal: (text) => (printed += text) });
-  else assert.fail(`\`${program}\` cannot run here. Put it in a block of the language sh.`);
+  assert.equal(program, 'netsplit', `\`${program}\` cannot run here. Put it in a block of the language sh.`);
+  await netsplit(args, { cwd, env: { NO_COLOR: '1' }, terminal: (text) => (printed += text) });
   return printed;
 }
 
-function copyOf(t: TestContext, folder: string): string {
-  const copy = path.join(directory(t, {}), path.basename(folder));
-  cpSync(folder, copy, { recursive: true });
-  return copy;
+/** Returns a new repository whose branch `main` has a copy of `folder`, or else the empty project. */
+function projectOf(t: TestContext, folder?: string): string {
+  const cwd = path.join(directory(t, {}), path.basename(folder ?? 'shop'));
+  if (folder) cpSync(folder, cwd, { recursive: true });
+  else write(cwd, { 'mix.exs': mixProject });
+  git(cwd, 'init', '-q', '-b', 'main');
+  git(cwd, 'add', '.');
+  git(cwd, 'commit', '-q', '-m', 'Begin');
+  return cwd;
 }
 
 /** Follows a page from top to bottom, and returns the commands whose output differs, with what they print. */
 async function staleExamples(t: TestContext, page: string): Promise<readonly string[]> {
   const stale: string[] = [];
-  const project = repository(t, { 'mix.exs': mixProject });
-  for (const [, language, block = ''] of page.replaceAll('\r\n', '\n').matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)) {
+  let project: string | undefined;
+  const cwd = () => (project ??= projectOf(t));
+  for (const [match, language, block = ''] of page.replaceAll('\r\n', '\n').matchAll(/^## |^```(\w+)\n([\s\S]*?)^```$/gm)) {
+    if (match === '## ') project = undefined;
     const [, file] = /^(?:#|\/\/) ([\w/.-]*\.\w+)\n/.exec(block) ?? [];
-    if (file) write(project, { [file]: block });
+    if (file) write(cwd(), { [file]: block });
     const steps = language === 'console' ? stepsOf(block) : [];
     if (steps.some(needsNodes)) continue;
-    let cwd = project;
     for (const { command, words, shown } of steps) {
-      if (words[0] === 'cd') cwd = copyOf(t, words[1] ?? '');
+      if (words[0] === 'cd') project = projectOf(t, words[1]);
       else {
-        const printed = await outputOf(words, cwd);
+        const printed = await outputOf(words, cwd());
         if (!shows(shown, printed)) stale.push(`$ ${command}\n${printed}`);
       }
     }
