@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterEach } from 'node:test';
-import type { AxeResults } from 'axe-core';
+import type { AxeResults, RunOptions } from 'axe-core';
 import type { BrowserContext, Page } from 'playwright-core';
 import type { DiagnosisRequest } from '../../client/webview/diagnosis/messages';
 import type { DrillRequest } from '../../client/webview/drill/messages';
@@ -77,9 +77,9 @@ function applyTheme({
   document.addEventListener('DOMContentLoaded', put);
 }
 
-/** Saves a screenshot in `out/screenshots`. */
+/** Saves a screenshot in `out/screenshots` for people to look at, which nobody does in CI. */
 export async function picture(page: Page, name: string): Promise<void> {
-  await saveScreenshot(page, name.toLowerCase().replaceAll(' ', '-'));
+  if (process.env.CI !== 'true') await saveScreenshot(page, name.toLowerCase().replaceAll(' ', '-'));
 }
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -88,12 +88,20 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/
  * Returns axe's accessibility violations. Pass `contrast = false` under forced colours, where axe would read the page's colours instead of
  * the system's.
  */
-export async function violations(page: Page, contrast = true): Promise<readonly string[]> {
+export function violations(page: Page, contrast = true): Promise<readonly string[]> {
+  return runAxe(page, { rules: { 'color-contrast': { enabled: contrast } } });
+}
+
+/** For a test that shows the same page in every theme. The markup is the same too, so only the first theme gets the rules about it. */
+export function violationsIn(theme: ThemeName, page: Page): Promise<readonly string[]> {
+  return theme === themeNames[0] ? violations(page) : runAxe(page, { runOnly: ['color-contrast', 'link-in-text-block'] });
+}
+
+async function runAxe(page: Page, options: RunOptions): Promise<readonly string[]> {
   // The page's Content Security Policy blocks script tags, but not `evaluate`.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axeSource);
-  const { violations: found } = (await page.evaluate(
-    `axe.run(document, { resultTypes: ['violations'], rules: { 'color-contrast': { enabled: ${contrast} } } })`,
-  )) as AxeResults;
+  const all: RunOptions = { ...options, resultTypes: ['violations'] };
+  const { violations: found } = (await page.evaluate(`axe.run(document, ${JSON.stringify(all)})`)) as AxeResults;
   return found.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html.slice(0, 160)}\n  ${failureSummary}`));
 }
 

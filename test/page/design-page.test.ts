@@ -9,7 +9,7 @@ import { shortlist } from '../../design/decide/shortlist';
 import type { Situation } from '../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../design/evaluate/guarantee';
 import { reportOf } from '../../design/show/report';
-import { closeBrowser, type DesignPage, openPage, themeNames, violations } from './browser';
+import { closeBrowser, type DesignPage, openPage, themeNames, violations, violationsIn } from './browser';
 
 after(closeBrowser);
 
@@ -76,7 +76,7 @@ for (const theme of themeNames) {
       inventory: fiveNodes,
     })) {
       await show(page, answers);
-      assert.deepEqual(await violations(page.page), [], name);
+      assert.deepEqual(await violationsIn(theme, page.page), [], name);
       await page.picture(`design ${theme} ${name}`);
     }
     for (const tab of (await tabsOf(page).all()).slice(1)) {
@@ -84,12 +84,12 @@ for (const theme of themeNames) {
       const name = await tab.innerText();
       await page.picture(`design ${theme} ${name}`);
       await openFolds(page);
-      assert.deepEqual(await violations(page.page), [], name);
+      assert.deepEqual(await violationsIn(theme, page.page), [], name);
       assert.equal((await overflow(page)).right, 0, name);
     }
     await page.page.getByRole('combobox').click();
     await page.page.getByRole('listbox').waitFor();
-    assert.deepEqual(await violations(page.page), []);
+    assert.deepEqual(await violationsIn(theme, page.page), []);
     assert.deepEqual(page.complaints, []);
   });
 }
@@ -575,4 +575,18 @@ test('the CAP switch keeps the focus and its place on a scrolled page, between a
       await design.picture(`design switch ${width} ${key}`);
     }
   }
+});
+
+test('the CAP switch and a database change the advice for an inventory, and Reset assumes a side again', async () => {
+  const design = await openPage({ state: { answers: { ...seats, runs: ['none'], network: 'private' } } });
+  const { page } = design;
+  await page.getByRole('radio', { name: /^Availability/ }).click();
+  await page.getByRole('heading', { name: 'A share for each node' }).waitFor();
+  await page.keyboard.press('ArrowLeft');
+  await headline(design).getByText('Raft').waitFor();
+  await page.getByRole('button', { name: 'Reset' }).click();
+  await page.getByText('Assumed', { exact: true }).waitFor();
+  await page.getByRole('button', { name: 'What do you already run?' }).click();
+  await page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
+  await headline(design).getByText('Postgres').waitFor();
 });

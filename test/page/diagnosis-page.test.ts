@@ -6,7 +6,7 @@ import type { Diagnosis, NodeView } from '../../doctor/diagnosis';
 import { type Investigation, type InvestigationContext, investigateDiagnosis, investigateSymptom } from '../../doctor/investigation';
 import { symptoms } from '../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
-import { closeBrowser, type DesignPage, openPage, type PageOptions, themeNames, violations } from './browser';
+import { closeBrowser, type DesignPage, openPage, type PageOptions, themeNames, violations, violationsIn } from './browser';
 
 after(closeBrowser);
 
@@ -163,6 +163,7 @@ test('the node diagram distinguishes link states by shape, without overlapping l
   };
   for (const [name, [nodes, circles, summary]] of Object.entries(clusters)) {
     await show(opened, stateForLog({ ...diagnosis, source: 'probe', nodes }));
+    await page.getByText('Diagnosis of the probe’s output in app.log').waitFor();
     await opened.picture(`diagnosis nodes ${name}`);
     assert.equal(await count('.member'), circles, name);
     assert.match((await page.getByRole('img').getAttribute('aria-label')) ?? '', summary);
@@ -199,6 +200,6 @@ for (const theme of themeNames) {
     await opened.picture(`diagnosis narrow ${theme}`);
     await unfold(opened);
     assert.equal(await overflow(opened), 0);
-    assert.deepEqual(await violations(opened.page), []);
+    assert.deepEqual(await violationsIn(theme, opened.page), []);
   });
 }

@@ -16,7 +16,7 @@ import {
   storyOf,
   twoLeaders,
 } from '../support/drill-stories';
-import { closeBrowser, openPage, openStatic, type PageOptions, picture, themeNames, violations } from './browser';
+import { closeBrowser, openPage, openStatic, type PageOptions, picture, themeNames, violations, violationsIn } from './browser';
 import { outdatedNotice } from './samples';
 
 after(closeBrowser);
@@ -177,7 +177,7 @@ test('the HTML file has no scripts or external resources, follows the colour sch
 for (const theme of themeNames) {
   test(`the page is accessible in ${theme}`, async () => {
     const opened = await open({ ...pageState(twoLeaders()), outdated: outdatedNotice }, { theme, width: 760, height: 720 });
-    assert.deepEqual(await violations(opened.page), []);
+    assert.deepEqual(await violationsIn(theme, opened.page), []);
     await opened.picture(`drill-${theme}`);
   });
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isRaceRequest } from '../../client/webview/race/messages';
-import { closeBrowser, openPage, type PageOptions, themeNames, violations } from './browser';
+import { closeBrowser, openPage, type PageOptions, themeNames, violations, violationsIn } from './browser';
 import { crashFailure, raceFailure as failure, outdatedNotice, passedRace, shownRace as shown } from './samples';
 
 after(closeBrowser);
@@ -174,15 +174,15 @@ test('text from the application is escaped, and long text keeps both columns on 
 for (const theme of themeNames) {
   test(`the race page is accessible in ${theme}`, async () => {
     const opened = await open({ ...raceWithAdvice, fix, outdated: outdatedNotice }, { theme, width: 760, height: 900 });
-    assert.deepEqual(await violations(opened.page), []);
+    assert.deepEqual(await violationsIn(theme, opened.page), []);
     await opened.picture(`race-${theme}`);
     await opened.tell({ type: 'race', shown: crash });
     await opened.page.getByText('The process dies').waitFor();
-    assert.deepEqual(await violations(opened.page), []);
+    assert.deepEqual(await violationsIn(theme, opened.page), []);
     await opened.picture(`race-crash-${theme}`);
     await opened.tell({ type: 'race', shown: passedRace });
     await opened.page.getByText('Passed:').waitFor();
-    assert.deepEqual(await violations(opened.page), []);
+    assert.deepEqual(await violationsIn(theme, opened.page), []);
     await opened.picture(`race-passed-${theme}`);
   });
 }

@@ -1,7 +1,7 @@
 /** The page that shows a review of a cluster. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { closeBrowser, openStatic, picture, themeNames, violations } from './browser';
+import { closeBrowser, openStatic, picture, themeNames, violations, violationsIn } from './browser';
 import { reviewHtml as pageOf, reviewOf } from './samples';
 
 after(closeBrowser);
@@ -12,10 +12,10 @@ const mesh = reviewOf('test/fixtures/projects/mesh-of-120');
 for (const theme of themeNames) {
   test(`axe finds nothing in ${theme}, folded and unfolded`, async () => {
     const page = await openStatic(pageOf(inventory), { theme, width: 1092, height: 800 });
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await violationsIn(theme, page), []);
     await picture(page, `review ${theme}`);
     await page.locator('details').evaluateAll((folds) => folds.map((fold) => fold.toggleAttribute('open', true)));
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await violationsIn(theme, page), []);
     await picture(page, `review evidence ${theme}`);
   });
 }
@@ -122,7 +122,7 @@ for (const theme of themeNames) {
     const checks = page.locator('#evidence details.fold[open]', { hasText: 'Things to check' });
     await checks.getByText('How to check').first().click();
     await checks.getByText(/^Run /).first().waitFor();
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await violationsIn(theme, page), []);
     await picture(page, `review checks ${theme}`);
   });
 }

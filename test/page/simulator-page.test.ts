@@ -6,7 +6,7 @@ import { kindTitle } from '../../design/simulate/kinds';
 import { simulationModels } from '../../design/simulate/models';
 import { scenarioOfModel } from '../../design/simulate/scenario-for';
 import { titleOf } from '../../design/simulate/text';
-import { closeBrowser, openPage, themeNames, violations } from './browser';
+import { closeBrowser, openPage, themeNames, violationsIn } from './browser';
 
 after(closeBrowser);
 
@@ -16,7 +16,7 @@ for (const theme of themeNames) {
   test(`axe finds nothing in ${theme}`, async () => {
     const page = await openPage({ ...editor, theme });
     await page.page.getByRole('heading', { name: /^Safe: Nothing is sold twice/ }).waitFor();
-    assert.deepEqual(await violations(page.page), []);
+    assert.deepEqual(await violationsIn(theme, page.page), []);
     await page.picture(`simulator ${theme}`);
   });
 }
@@ -92,7 +92,7 @@ for (const theme of themeNames) {
       'clock 50% fast',
       'clock 5.0 s behind',
     ]);
-    assert.deepEqual([await violations(page.page), page.complaints], [[], []]);
+    assert.deepEqual([await violationsIn(theme, page.page), page.complaints], [[], []]);
     await page.picture(`simulator faults ${theme}`);
   });
 }
