@@ -192,7 +192,7 @@ describe('race rejects an unusable database', async () => {
     const changed = ectoFiles[file]!.replaceAll(':handle_execute', ':handle_statement');
     const application = 'defmodule Shop do def count, do: 0 end';
     writeProject({ [file]: changed, 'lib/count.ex': application }, root);
-    await assertRaceRejects(root, { ...env, MIGRATION: 'SELECT 1' }, /DBConnection .*is not supported/);
+    await assertRaceRejects(root, { ...env, MIGRATION: 'SELECT 1' }, /DBConnection .*is not supported: it does not pass handle_execute/);
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 

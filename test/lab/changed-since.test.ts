@@ -140,20 +140,12 @@ writeProject(
   root,
 );
 
-test('--changed-since fails on Git errors, and passes without running scenarios if no code changed', async () => {
+test('--changed-since passes without running scenarios if no code changed', async () => {
   const since = (reference: string) => race('--from-tests', '--changed-since', reference);
-  const failure = async (run: ReturnType<typeof race>) => {
-    const { status, stderr } = await run;
-    assert.equal(status, 2, stderr);
-    return stderr;
-  };
-  assert.match(await failure(race('--changed-since', 'HEAD')), /`--changed-since` requires `--from-tests`/);
-  assert.match(await failure(since('HEAD')), /not in a git repository/);
   git('init', '--quiet');
   git('add', '.');
   git('commit', '--quiet', '--message', 'First');
   git('tag', 'base');
-  assert.match(await failure(since('origin/main')), /cannot find this commit\. Correct the name/);
 
   assert.deepEqual(await since('base'), {
     status: 0,

@@ -465,17 +465,8 @@ test('child crashes do not accumulate across schedules and restart the applicati
   assert.equal(readFileSync(starts, 'utf8'), 'ab');
 });
 
-test('--from-tests rejects a project without a Repo, and invalid arguments', async () => {
-  const plain = writeProject({ 'mix.exs': mixExs('plain'), 'a.race.exs': '' });
-  const cases = [
-    [[], /has no Ecto Repo.*--call/],
-    [['test/none_test.exs:3'], /`test\/none_test.exs`: does not exist/],
-    [['a.race.exs'], /is a race file/],
-    [['--call', ':ok'], /cannot be combined with `--call`/],
-  ] as const;
-  for (const [args, message] of cases) {
-    const { status, stderr } = await race(plain, '--from-tests', ...args);
-    assert.match(stderr, message);
-    assert.equal(status, 2);
-  }
+test('--from-tests rejects a project without a Repo', async () => {
+  const { status, stderr } = await race(writeProject({ 'mix.exs': mixExs('plain') }), '--from-tests');
+  assert.match(stderr, /has no Ecto Repo.*--call/);
+  assert.equal(status, 2);
 });

@@ -111,13 +111,4 @@ test('races on SQL state are found, and correct variants pass', async (t) => {
     assert.match(unlocked.stdout, /orders: 2 rows; in a serial order: 1/);
     assert.match(unlocked.stdout + unlocked.stderr, /This version of Oban is not recognised/);
   });
-
-  await t.test('a DBConnection that sends statements in an unknown way is refused', async () => {
-    const file = 'deps/ecto_sql/lib/postgrex.ex';
-    writeProject({ [file]: (ectoFiles[file] ?? '').replaceAll(':handle_execute', ':handle_run') }, root);
-    const refused = await netsplit(root, ['race'], { env });
-    assert.equal(refused.status, 2);
-    assert.match(refused.stderr, /DBConnection.* is not supported: it does not pass handle_execute/);
-    assert.deepEqual(scratchDatabases(postgres), []);
-  });
 });

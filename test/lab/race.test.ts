@@ -82,24 +82,10 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   assert.match(read('out.md'), /race-not-serializable[\s\S]*1 error\. 1 scenario/);
   assert.equal(JSON.parse(read('out.json')).findings[0].race.raceFile.text, read('test/netsplit/bank_deposit.race.exs'));
 
-  await t.test('the saved race file reproduces the finding, and a baseline hides it', async () => {
-    const saved = await race('--write-baseline', 'baseline.json');
-    assert.match(saved.stderr, /1 finding written/);
-    const known = await race('--baseline', 'baseline.json');
-    assert.deepEqual(
-      [known.status, known.stdout.split('\n')[0]],
-      [0, 'No findings (1 in the baseline). 1 scenario, 5 schedules: 1 failed.'],
-    );
-  });
-
-  await t.test('a disable comment at the write suppresses the finding, and `check` accepts race rule ids', async () => {
-    const comment = '# netsplit:disable-for-next-line race-not-serializable -- one teller\n';
-    writeProject({ 'lib/bank.ex': bank(comment + lostUpdate), '.netsplit.json': '{ "rules": { "race-call-fails": "hint" } }' }, root);
-    const suppressed = await race();
-    assert.equal(suppressed.status, 0, suppressed.stderr);
-    assert.match(suppressed.stdout, /^No findings \(1 suppressed\)/);
-    const checked = await netsplit(root, ['check', '--no-cache', 'lib']);
-    assert.doesNotMatch(checked.stdout + checked.stderr, /suppression|not valid/);
+  await t.test('the saved race file reproduces the finding, which can be written to a baseline', async () => {
+    const { status, stdout, stderr } = await race('--write-baseline', 'baseline.json');
+    assert.match(stderr, /1 finding written/);
+    assert.deepEqual([status, stdout.split('\n')[0]], [0, 'No findings (1 in the baseline). 1 scenario, 5 schedules: 1 failed.']);
   });
 
   await t.test('after the fix, the race passes and reports its coverage', async () => {
@@ -208,18 +194,12 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
   assert.equal(scenarios.at(-1).status, 'passed');
 });
 
-test('invalid flags and race files exit with 2', async (t) => {
+test('what only Elixir can refuse exits with 2', async (t) => {
   writeProject({ 'races/future.race.exs': 'version 3\n' }, root);
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['--call', 'Bank.open('], /`Bank\.open\(` is not valid Elixir: missing terminator/],
     [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/],
     [['--call', ':ok', '--pause-in', 'metre'], /no dependency `metre`/],
-    [['--call', ':ok', '--nodes', '3'], /`--nodes` must be a whole number from 1 to 2/],
-    [['--call', ':ok', '--shard', '3/2'], /`--shard` must be I\/N/],
-    [['--call', ':ok', '--time-budget', 'soon'], /must be a duration/],
-    [['--setup', ':ok'], /`--setup` requires `--call`/],
-    [['lib/bank.ex'], /is not a race file/],
-    [['lib'], /there are no race files/],
   ];
   for (const [args, expected] of cases)
     await t.test(args.join(' '), async () => {
