@@ -2,8 +2,8 @@
 import './stories/race';
 import './stories/generated-code';
 import './stories/four-bugs';
-import './stories/new-project';
 import './stories/design';
 import './stories/offers';
 import './stories/two-nodes';
 import './stories/trial';
+import './stories/reload';

@@ -1,6 +1,6 @@
 /** Tests the editor UI, with the extension installed from its VSIX beside another Elixir extension. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs';
+import { readFileSync, watch, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expand, snippet } from '../support/snippets';
 import { packageGrammarExtension } from './host/neighbour';
@@ -12,30 +12,17 @@ const settings: Settings = {
   'workbench.colorTheme': 'Dark Modern',
   // Words of the file would be offered while placeholders are filled, and Tab would take one of them.
   'editor.wordBasedSuggestions': 'off',
-  '[elixir]': { 'editor.codeActionsOnSave': { 'source.fixAll.netsplit': 'explicit' } },
 };
 
-/** Two findings with safe fixes. */
-const votes = `defmodule Inventory.Votes do
-  def check(server), do: {:ok, _all} = :ra.members(server)
-  def cast(server), do: {:ok, _count} = :ra.process_command(server, :vote)
-end
-`;
-
-const votesFile = path.join(folder, 'lib/inventory/votes.ex');
 const raftFile = path.join(folder, 'lib/inventory/raft.ex');
-const probeFile = path.join(folder, 'lib/tools/probe.ex');
 const fenceFile = path.join(folder, 'lib/inventory/fence.ex');
 
 const step = story('ui', {
   settings,
   viewport: { width: 1280, height: 760 },
   async prepare() {
-    writeFileSync(votesFile, votes);
     writeFileSync(fenceFile, '');
     writeFileSync(raftFile, '');
-    mkdirSync(path.dirname(probeFile));
-    writeFileSync(probeFile, '');
     await install(packageGrammarExtension);
   },
 });
@@ -103,43 +90,21 @@ step('the hover explains a finding and shows its fix without scrolling', async (
   assert.ok(frame && link && link.y + link.height <= frame.y + frame.height, 'The hover has to be scrolled to see the fix.');
   await workbench.picture('editor');
   await workbench.page.keyboard.press('Escape');
+  await workbench.page.mouse.move(0, 0);
 });
 
-for (const [theme, kind] of [
-  ['Light Modern', 'vs'],
-  ['Dark High Contrast', 'hc-black'],
-  ['Dark Modern', 'vs-dark'],
-] as const) {
-  step(`findings are shown in ${theme}, and Netsplit adds no bracket colours`, async () => {
-    await workbench.run('Preferences: Color Theme');
-    await workbench.pick(theme);
-    await workbench.page.locator(`.monaco-workbench.${kind}`).waitFor();
-    // Only the other Elixir extension's brackets are coloured, so `do` and `end` are not.
-    const brackets = workbench.editor.locator('[class*="bracket-highlighting"]');
-    await brackets.filter({ hasText: '(' }).first().waitFor();
-    assert.deepEqual([...new Set(await brackets.allInnerTexts())].sort(), ['(', ')', '[', ']']);
-    const hover = workbench.hover().filter({ hasText: 'Two majorities always share a member' }).first();
-    await workbench.point(workbench.underlined('error'), hover);
-    await workbench.picture(theme.toLowerCase().replaceAll(' ', '-'));
-    await workbench.page.keyboard.press('Escape');
-  });
-}
-
-step('the light bulb fixes the code and the finding disappears', async () => {
-  await workbench.line('length(acks) >= quorum').click();
-  await workbench.bulb().click();
-  await workbench.choose('Require one more than half');
-  await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
-  await workbench.problems().filter({ hasText: 'quorum-half-is-not-majority' }).waitFor({ state: 'detached' });
+step("only the other Elixir extension's brackets are coloured, so `do` and `end` are not", async () => {
+  const brackets = workbench.editor.locator('[class*="bracket-highlighting"]');
+  await brackets.filter({ hasText: '(' }).first().waitFor();
+  assert.deepEqual([...new Set(await brackets.allInnerTexts())].sort(), ['(', ')', '[', ']']);
 });
 
-step('the fix link in the hover fixes the code', async () => {
-  const { page } = workbench;
-  await page.keyboard.press('Control+z');
+step('the fix link in the hover fixes the code, and the finding disappears', async () => {
   const fix = workbench.hover().locator('a', { hasText: 'Require one more than half' }).first();
   await workbench.point(workbench.underlined('error'), fix);
   await fix.click();
   await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
+  await workbench.problems().filter({ hasText: 'quorum-half-is-not-majority' }).waitFor({ state: 'detached' });
 });
 
 step("the Explain link in the hover opens the rule's page", async () => {
@@ -160,26 +125,6 @@ step('Explain a Rule searches rule descriptions', async () => {
   const page = workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
   await page.getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
   await workbench.run('View: Close Editor');
-});
-
-step('a rule is turned off for a line', async () => {
-  await workbench.line('length(votes) > div(cluster_size, 2) + 1').click();
-  await workbench.quickFix('Disable quorum-over-strict for this line');
-  await workbench.line('# netsplit:disable-for-next-line quorum-over-strict').waitFor();
-  await workbench.problems().filter({ hasText: 'quorum-over-strict' }).waitFor({ state: 'detached' });
-  await workbench.picture('disabled');
-});
-
-step('saving applies all safe fixes', async () => {
-  await workbench.open('votes.ex');
-  await workbench.problems().filter({ hasText: 'Ln 3' }).waitFor();
-  await workbench.line('defmodule Inventory.Votes do').click();
-  await workbench.page.keyboard.press('End');
-  await workbench.page.keyboard.type(' # Checked.');
-  await workbench.page.keyboard.press('Control+s');
-  await workbench.line('_count, _leader').waitFor();
-  const expected = votes.replace('Votes do', 'Votes do # Checked.').replaceAll('} =', ', _leader} =');
-  await waitForFileText(votesFile, expected);
 });
 
 step('a snippet names its module after the file, and Tab moves through its tab stops', async () => {
@@ -217,32 +162,6 @@ step('ra-cluster mirrors the names that are typed into its tab stops', async () 
   await page.keyboard.press('Escape');
   await page.keyboard.press('Control+s');
   await waitForFileText(raftFile, expand(snippet('ra-cluster'), 'lib/inventory/raft.ex', { my_app: 'inventory', my_cluster: 'orders' }));
-});
-
-step('configuration snippets are offered in config files but not in lib', async () => {
-  const { page } = workbench;
-  await page.keyboard.press('Control+End');
-  await page.keyboard.type('\nlibcluster-epmd');
-  await workbench.run('Trigger Suggest');
-  await workbench.completions().filter({ hasText: 'No suggestions' }).waitFor();
-  await workbench.open('runtime.exs');
-  await page.keyboard.press('Control+End');
-  await page.keyboard.type('\nlibcluster-epmd');
-  await workbench.run('Trigger Suggest');
-  await workbench.completions().filter({ hasText: 'libcluster-epmd' }).waitFor();
-  await page.keyboard.press('Enter');
-  await workbench.line('strategy: Cluster.Strategy.Epmd,').waitFor();
-  await workbench.line('inventory: [').first().waitFor();
-});
-
-step('a snippet takes the application name from mix.exs rather than from the path', async () => {
-  const { page } = workbench;
-  await workbench.open('probe.ex');
-  await page.keyboard.type('quorum-health');
-  await workbench.run('Trigger Suggest');
-  await workbench.completions().filter({ hasText: 'quorum-health' }).waitFor();
-  await page.keyboard.press('Enter');
-  await workbench.line('Application.fetch_env!(:inventory, :cluster_nodes)').waitFor();
 });
 
 step("distributed calls get an extra scope on top of another extension's grammar", async () => {

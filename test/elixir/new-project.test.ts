@@ -1,17 +1,19 @@
 /** Adds generated code to fresh `mix new` projects, which must then be formatted, compile without warnings, boot and pass their tests. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
+import { fillPlaceholders } from '../../design/code/names';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
-import { directory, netsplit, read, write } from '../cli/netsplit';
+import { directory, netsplit, outcomeOf, read, write } from '../cli/netsplit';
 import { startDrill } from '../support/lab-cli';
 import { quickCompiling } from '../support/quick-compiling';
 import { fetchRa, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
-import { run } from './beam';
+import { beamEnv, run } from './beam';
 
 /** Development and test share one build, so that each project is compiled once. */
 const envIn = (cwd: string) => ({ TMPDIR: path.dirname(cwd), MIX_BUILD_PATH: path.join(cwd, '_build/shared') });
@@ -110,4 +112,36 @@ test('decide --code --apply generates an inventory whose drill passes a cut of f
   const line = read(cwd, file).split('\n').indexOf('  nodes(5)');
   const drill = await startDrill(cwd, [`${file}:${line}`, '--scenario', 'cut'], { PATH: raPath, ...quickCompiling }).ended;
   assert.match(drill.stdout, /passed +cut \((?:\w \w \| \w \w \w|\w \w \w \| \w \w)\)/, drill.stdout + drill.stderr);
+});
+
+test("an inventory on five nodes and an offline cart share a project, and pass the snippets' partition tests", withRa, async (t) => {
+  const cwd = newProject(t, '--sup');
+  for (const [answers, saved] of [
+    [{ kind: 'inventory', name: 'stock', nodes: 5 }, [/CP, linearizable/, /3 of 5/, /delta_crdt/, /Paxos/]],
+    [{ kind: 'cart', name: 'cart', offline: true }, [/AP, eventual/, /AWLWWMap/, /Raft with :ra/]],
+  ] as const) {
+    write(cwd, { 'answers.json': JSON.stringify({ ...answers, runs: ['none'] }) });
+    const { status, stderr } = await netsplit(['decide', '--answers', 'answers.json', '--write', '--code', '.', '--apply'], { cwd });
+    assert.equal(status, 0, stderr);
+    const text = read(cwd, 'project-learnings.md');
+    const section = text.slice(text.indexOf(`decision/${answers.name}`));
+    for (const part of saved) assert.match(section, part);
+    for (const part of ['Requirements', 'Pro', 'Con', 'Fit score', 'Quorum', 'Implementation', 'Testing', 'Monitoring', 'Rollback'])
+      assert.match(section, new RegExp(`\\b${part}s?\\b`));
+  }
+  for (const part of [/\{:libcluster, /, /test_ignore_filters: /]) assert.match(read(cwd, 'mix.exs'), part);
+  for (const part of [/Shop\.Stock\.Raft/, /Shop\.Cart/]) assert.match(read(cwd, 'lib/shop/application.ex'), part);
+  fetchRa(cwd);
+  for (const name of ['delta_crdt', 'libcluster'] as const) fetchStandIn(cwd, name);
+  const template = (file: string, name: string) => fillPlaceholders(read('design/code', file), 'shop', 'Shop', name);
+  write(cwd, {
+    'test/support/peer_cluster.exs': template('partition/cluster.exs', 'thing'),
+    'test/shop/stock_test.exs': template('ra/stock_test.exs', 'stock'),
+    'test/shop/cart_test.exs': template('delta-crdt/map_test.exs', 'cart'),
+  });
+  const env = { ...beamEnv, ...envIn(cwd), PATH: raPath };
+  const { status, stdout, stderr } = await outcomeOf(spawn('mix', ['test', '--trace', '--warnings-as-errors'], { cwd, env }));
+  assert.equal(status, 0, stdout + stderr);
+  assert.doesNotMatch(stdout + stderr, /skipped|excluded|warning:/);
+  for (const name of [/Shop\.StockPartitionTest/, /Shop\.CartPartitionTest/]) assert.match(stdout, name);
 });

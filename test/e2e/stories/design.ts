@@ -1,16 +1,17 @@
-/** Tests the design wizard and investigations in the VS Code UI, from the command palette to saved files, and across a reload. */
+/** Tests the design wizard and investigations in the VS Code UI, from the command palette to saved files. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../../design/decide/situation';
 import { storedAnswers } from '../../support/stored-answers';
 import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
-import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
 const step = story('design', {
   settings: { 'workbench.colorTheme': 'Dark Modern' },
   viewport: { width: 1280, height: 800 },
+  // The stories after this one expect a workspace in which no race has run.
+  newWindow: true,
   prepare() {
     const mixFile = path.join(folder, 'mix.exs');
     writeFileSync(mixFile, readFileSync(mixFile, 'utf8').replace(/,\n\s*\{:telemetry, .*\}/, ''));
@@ -19,7 +20,7 @@ const step = story('design', {
 
 const tab = (hasText: string) => workbench.page.locator('.tab', { hasText });
 
-step('common search words find the wizard in the palette and the use case in its picker', async () => {
+step('search words find the wizard in the palette and a use case in its picker, which opens the design page', async () => {
   // Wait for a diagnostic: the palette lists the commands only once the extension has loaded.
   await workbench.open('quorum.ex');
   await workbench.underlined('error').waitFor();
@@ -35,53 +36,17 @@ step('common search words find the wizard in the palette and the use case in its
   await rows.filter({ hasText: 'Stock, seats, quotas' }).waitFor();
   await page.locator('.quick-input-title', { hasText: 'CAP Design Wizard' }).waitFor();
   await workbench.picture('design-picker');
-  for (const [word, kind] of [
-    ['offline', 'Shopping cart'],
-    ['inventory', 'Stock, seats, quotas'],
-    ['Raft', 'Replicated state'],
-    ['singleton', 'Leader or singleton process'],
-    ['CRDT', 'Replicated state'],
-    ['leader', 'Leader or singleton process'],
-    ['cron', 'Scheduled or queued job'],
-    ['offline cart', 'Shopping cart'],
-  ] as const) {
-    await input.fill(word);
-    await page.locator('.quick-input-list .monaco-list-row.focused[data-index="0"] .label-name', { hasText: kind }).waitFor();
-  }
-  await page.keyboard.press('Escape');
-});
-
-step('picking a use case opens the design page with a recommendation', async () => {
-  await workbench.run('Netsplit: CAP Design Wizard');
-  await chooseKind('Stock, seats, quotas');
+  await chooseKind('Stock, seats, quotas', 'inventory');
   await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   await tab('Design: Stock, seats, quotas').waitFor();
   await workbench.picture('design-page');
 });
 
-step('the CAP switch changes the picture and the advice, by mouse and by keyboard', async () => {
-  await designPage()
-    .getByRole('radio', { name: /^Availability/ })
-    .click();
-  await designPage().getByRole('img', { name: '1 unit, 2 buyers' }).waitFor();
-  await designPage().getByRole('heading', { name: 'A share for each node' }).waitFor();
-  await workbench.picture('design-lesson');
-  await workbench.page.keyboard.press('ArrowLeft');
-  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
-  await designPage().getByRole('img', { name: 'Writes fail' }).waitFor();
-  await designPage().getByRole('button', { name: 'Reset' }).click();
-  await designPage().getByText('Assumed', { exact: true }).waitFor();
-});
-
-step('the wizard recommends Postgres with a database and Raft without, and opens the partition simulator', async () => {
+step('the tab has the name of the design, and the page opens the partition simulator', async () => {
   await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
   await tab('Design: Seat reservations').waitFor();
   await designPage().getByRole('button', { name: 'What do you already run?' }).click();
   const runs = designPage().getByRole('group', { name: 'What do you already run?' });
-  const postgres = runs.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..');
-  await postgres.click();
-  await designPage().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
-  await postgres.click();
   await runs.getByRole('button', { name: 'No database or service' }).click();
   await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   await designPage().getByRole('button', { name: 'Simulate a partition' }).click();
@@ -100,7 +65,7 @@ step('the files are previewed before anything is changed', async () => {
   await tab('Proposed Changes').waitFor({ state: 'hidden' });
 });
 
-step('a decision is saved to project-learnings.md or as a numbered decision record', async () => {
+step('a decision is saved to project-learnings.md', async () => {
   await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
   const text = await waitForFileText('project-learnings.md', 'netsplit:end decision/seat-reservations');
@@ -112,20 +77,6 @@ step('a decision is saved to project-learnings.md or as a numbered decision reco
     name: 'seat reservations',
     runs: ['none'],
   });
-  await designPage().getByRole('button', { name: 'Save the decision' }).click();
-  await workbench.pick('docs/decisions/0001-seat-reservations.md');
-  assert.match(await waitForFileText('docs/decisions/0001-seat-reservations.md', '## Decision Outcome'), /Raft/);
-  await workbench.page.locator('.tab.active', { hasText: '0001-seat-reservations.md' }).waitFor();
-  await workbench.run('View: Close Editor');
-});
-
-step('the design page and its answers survive a window reload', async () => {
-  await reloadWithTab(workbench.page, 'Design: Seat reservations');
-  // VS Code persists the active tab only after a few seconds, so select it again.
-  await tab('Design: Seat reservations').click();
-  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
-  assert.equal(await designPage().getByRole('textbox', { name: 'What do you call it?' }).inputValue(), 'seat reservations');
-  await tab('Design: Seat reservations').waitFor();
 });
 
 step('an option other than the recommended one can be saved', async () => {
@@ -137,8 +88,6 @@ step('an option other than the recommended one can be saved', async () => {
   await workbench.page.getByRole('dialog').getByRole('button', { name: 'Replace' }).click();
   const [stored] = storedAnswers(await waitForFileText('project-learnings.md', 'Recommended instead'));
   assert.equal(readSituation(stored?.answers).situation.option, 'postgres');
-  await designPage().getByRole('button', { name: 'Back to Raft with :ra' }).click();
-  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 });
 
 step('a saved decision is opened again, with the option that was picked', async () => {

@@ -5,7 +5,6 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { designPage as shown, waitForFileText } from '../design-window';
-import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
 const log = [
@@ -81,13 +80,6 @@ step('the diagnosis is saved as a bug investigation', async () => {
   await workbench.picture('diagnosis-saved');
 });
 
-step('the diagnosis page and its links survive a window reload', async () => {
-  await reloadWithTab(workbench.page, 'project-learnings.md');
-  await workbench.page.locator('.tab', { hasText: 'Cluster Diagnosis' }).click();
-  await shown().locator('.cause[open]').getByRole('button', { name: 'Line 3 of the log' }).click();
-  await position(3).waitFor();
-});
-
 step('Doctor reads a log from the clipboard, and shows it with secrets masked', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(log)})`);
@@ -112,8 +104,6 @@ step('without a log the project’s files are diagnosed, and the probe can be co
   await workbench.run('Netsplit: Doctor');
   await workbench.pick('Only the project');
   await shown().getByText('Diagnosis of the project’s files').waitFor();
-  await workbench.run('View: Toggle Maximize Editor Group');
-  await workbench.picture('diagnosis-project');
   await workbench.run('Netsplit: Doctor');
   await workbench.pick('Copy the probe');
   await workbench.pick('On the host');
@@ -124,18 +114,8 @@ step('without a log the project’s files are diagnosed, and the probe can be co
   );
 });
 
-step('probe output is shown as a diagram of the nodes', async () => {
-  await diagnoseFromExplorer('probe.log');
-  await shown().getByText('Diagnosis of the probe’s output in probe.log').waitFor();
-  await shown()
-    .getByRole('img', { name: /^\d nodes: / })
-    .waitFor();
-  await workbench.picture('diagnosis-probe');
-});
-
 step('files that are selected together are read together, and a link opens the right one', async () => {
   const row = (name: string) => workbench.page.locator('.explorer-folders-view .monaco-list-row', { hasText: name });
-  await workbench.run('View: Toggle Maximize Editor Group');
   await workbench.open('probe.log');
   await row('probe.log').click();
   await row('app.log').click({ modifiers: ['Control'] });
@@ -144,6 +124,9 @@ step('files that are selected together are read together, and a link opens the r
     .getByText(/in (?:app\.log, probe\.log|probe\.log, app\.log)/)
     .waitFor();
   await shown().getByRole('heading', { name: 'Who sees whom' }).waitFor();
+  await shown()
+    .getByRole('img', { name: /^\d nodes: / })
+    .waitFor();
   await shown().getByRole('button', { name: 'Line 3 of app.log', includeHidden: true }).first().dispatchEvent('click');
   await workbench.page.locator('.tab.active', { hasText: 'app.log' }).waitFor();
   await position(3).waitFor();

@@ -1,4 +1,4 @@
-/** The extension alone in an empty profile: four classic bugs are added to an application, and each is fixed from the light bulb. */
+/** The extension alone in an empty profile: classic bugs are fixed from the light bulb. `lsp/four-bugs` has the other edits. */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -12,8 +12,8 @@ const step = story('four-bugs', {
   viewport: { width: 1280, height: 760 },
   prepare() {
     cpSync('test/fixtures/four-bugs/lib/depot', depotFolder, { recursive: true });
-    // Files are opened by name, so remove the example's files that have the same names.
-    for (const name of ['quorum.ex', 'lease.ex']) rmSync(path.join(folder, 'lib/inventory', name));
+    // Files are opened by name, so remove the example's file that has the same name.
+    rmSync(path.join(folder, 'lib/inventory/quorum.ex'));
     // Two more projects: `yard` has no configured cluster size, and `kiosk` has no sign of a cluster.
     cpSync('test/fixtures/four-bugs/mix.exs', path.join(folder, 'yard/mix.exs'));
     renameSync(path.join(depotFolder, 'standby.ex'), path.join(folder, 'yard/standby.ex'));
@@ -40,25 +40,11 @@ async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.choose((titles[0] ?? '').trim());
 }
 
-async function fixFromBulb(file: string, title: RegExp): Promise<void> {
-  await takeFromBulb(file, title);
-  await squiggles().first().waitFor({ state: 'detached' });
-}
-
 async function saveAndRead(file: string, within = depotFolder): Promise<string> {
   await workbench.page.keyboard.press('Control+s');
   await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
   return readFileSync(path.join(within, file), 'utf8');
 }
-
-step('the election edit requires a majority of the configured members', async () => {
-  await takeFromBulb('election.ex', /^Require a majority/);
-  await workbench.endPreview('Apply');
-  await workbench.tabStop().waitFor();
-  const text = await saveAndRead('election.ex');
-  assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
-  assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
-});
 
 step('the light bulb of an election opens the wizard for its module, in the project that holds it', async () => {
   await workbench.open('standby.ex');
@@ -84,24 +70,9 @@ step('without a configured cluster size, the election edit leaves a tab stop for
 });
 
 step('the quorum edit changes half to a majority', async () => {
-  await fixFromBulb('quorum.ex', /^Require one more than half/);
+  await takeFromBulb('quorum.ex', /^Require one more than half/);
+  await squiggles().first().waitFor({ state: 'detached' });
   assert.match(await saveAndRead('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
-});
-
-step('the lease edit switches both clock reads to monotonic time', async () => {
-  await fixFromBulb('lease.ex', /monotonic/);
-  const text = await saveAndRead('lease.ex');
-  assert.equal(text.match(/System\.monotonic_time\(:millisecond\)/g)?.length, 2);
-  assert.doesNotMatch(text, /system_time/);
-});
-
-step('the lost-update edit inserts a compare-and-set, with a tab stop for its name', async () => {
-  await fixFromBulb('counter.ex', /compare-and-set/);
-  await workbench.page.keyboard.type('swap');
-  assert.match(
-    await saveAndRead('counter.ex'),
-    /\n {4}case Storage\.swap\(key, value, value - 1\) do\n {6}\{:error, :conflict\} -> decrement\(key\)\n/,
-  );
 });
 
 step('Declare a cluster raises a downgraded finding from info to error', async () => {

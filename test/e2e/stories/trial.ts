@@ -36,7 +36,10 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await designPage().getByRole('radio', { name: 'CRDT with delta_crdt' }).click();
   assert.equal(await button('Test it on real nodes').count(), 0);
   await button('Create the files').click();
+  await workbench.preview.locator('ol li', { hasText: 'Start a Local Cluster' }).waitFor();
+  await workbench.preview.locator('summary', { hasText: 'Give every node the same' }).click();
   await previewButton('Apply').click();
+  await workbench.messages().filter({ hasText: 'Show Next Steps' }).getByRole('button', { name: 'Start a Local Cluster' }).waitFor();
   await workbench.messages().getByRole('button', { name: 'Test It on Real Nodes' }).click();
   await dialog().getByText('MIX_ENV=dev').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();

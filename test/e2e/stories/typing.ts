@@ -1,19 +1,44 @@
 /** Types key by key, to check that lines indent, that completion leaves ordinary Elixir alone and that snippet prefixes complete. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
-const fixtures = readdirSync('test/fixtures/typing');
-const pathOf = (name: string) => path.join(folder, name.endsWith('_test.exs') ? 'test' : 'lib/shop', name);
+const pathOf = (name: string) => path.join(folder, 'lib/shop', name);
+
+/** A line for each rule of indentation and of closing pairs. */
+const typed = String.raw`defmodule A do
+  @doc """
+  ${'`a`'}'s
+  """
+  def a(<<n>>), do: %{n: [n]}
+  def b(ra) do
+    # to do
+    fn c ->
+      case c do
+        ?" ->
+          "a\"b?"
+      end
+    end
+    if ra do
+      ra
+      |> d
+    else
+      nil
+    end
+  rescue
+    _ -> nil
+  end
+end
+`;
 
 const step = story('typing', {
   settings: {},
   viewport: { width: 1000, height: 600 },
   empty: true,
   prepare() {
-    for (const name of ['.vscode', 'config', 'lib/shop', 'test']) mkdirSync(path.join(folder, name), { recursive: true });
-    for (const name of [...fixtures, 'quote.ex', 'ledger.ex']) writeFileSync(pathOf(name), '');
+    for (const name of ['.vscode', 'config', 'lib/shop']) mkdirSync(path.join(folder, name), { recursive: true });
+    for (const name of ['typed.ex', 'quote.ex', 'ledger.ex']) writeFileSync(pathOf(name), '');
     writeFileSync(path.join(folder, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
     writeFileSync(path.join(folder, 'config/runtime.exs'), 'import Config\n# range libclustered\n');
     writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
@@ -33,27 +58,25 @@ async function typePrefix(keys: string, prefix = keys): Promise<void> {
   await workbench.completions().locator('.monaco-list-row.focused', { hasText: prefix }).waitFor();
 }
 
-for (const name of fixtures) {
-  step(`${name} is saved as it was typed, and indented`, async () => {
-    const { keyboard } = workbench.page;
-    // VS Code completes the words of open files with or without Netsplit.
-    await setFolderSettings('No words', { 'editor.wordBasedSuggestions': 'off' });
-    await workbench.open(name);
-    const lines = readFileSync(`test/fixtures/typing/${name}`, 'utf8').trim().split(/\n+/);
-    for (const [index, line] of lines.entries()) {
-      await keyboard.type(line.trim());
-      // Keywords have a colour once Netsplit is running.
-      if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
-      // Trigger completion explicitly, so that an empty result shows "No suggestions" and can be awaited.
+step('a module is saved as it was typed, and indented', async () => {
+  const { keyboard } = workbench.page;
+  // VS Code completes the words of open files with or without Netsplit.
+  await setFolderSettings('No words', { 'editor.wordBasedSuggestions': 'off' });
+  await workbench.open('typed.ex');
+  for (const [index, line] of typed.trim().split(/\n */).entries()) {
+    await keyboard.type(line);
+    // Keywords have a colour once Netsplit is running.
+    if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+    // Outside a function, this word lists snippets, and Enter would take one.
+    if (line === 'ra') {
       await keyboard.press('Control+Space');
-      await rows().or(workbench.completions().getByText('No suggestions')).filter({ visible: true }).first().waitFor();
-      await keyboard.press('Enter');
-      await workbench.completions().waitFor({ state: 'hidden' });
+      await workbench.completions().getByText('No suggestions').waitFor();
     }
-    await save(name);
-    assert.equal(readFileSync(pathOf(name), 'utf8'), `${lines.join('\n')}\n`);
-  });
-}
+    await keyboard.press('Enter');
+  }
+  await save('typed.ex');
+  assert.equal(readFileSync(pathOf('typed.ex'), 'utf8'), typed);
+});
 
 step('a quote closes itself', async () => {
   await workbench.open('quote.ex');

@@ -34,11 +34,6 @@ suite('Configuration', () => {
     await workspace.fs.delete(file);
   });
 
-  test('turning a rule off in .netsplit.json removes its findings without a restart', async () => {
-    await write(name, `{ "rules": { "${quorum}": "off" } }`);
-    await untilFindings(file, []);
-  });
-
   test('an invalid .netsplit.json gets a diagnostic, and the last valid configuration stays in effect', async () => {
     await write(name, `{ "rules": { "${quorum}": "off" } }`);
     await untilFindings(file, []);

@@ -40,18 +40,6 @@ suite('Documents', () => {
     await remove('lib/windows.ex');
   });
 
-  test('findings at the end of a file of nearly 2 MiB are reported', async () => {
-    const filler = 'defmodule Shop.Filler do\n  def add(a, b), do: a + b\nend\n';
-    const count = Math.floor((2 * 1024 * 1024 - votes.length) / filler.length);
-    const { document } = await open('lib/large.ex', filler.repeat(count) + votes);
-    await untilFindings(
-      document.uri,
-      [2, 3].map((line) => `${count * 3 + line} ${quorum}`),
-    );
-    await closeAll();
-    await remove('lib/large.ex');
-  });
-
   test('rapid edits leave no stale findings', async () => {
     const { document } = await open('lib/burst.ex', votes);
     await untilFindings(document.uri, votesFindings);

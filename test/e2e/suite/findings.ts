@@ -72,20 +72,6 @@ suite('Findings', () => {
     for (const file of Object.keys(files)) await remove(file);
   });
 
-  test('the hover explains the finding and links to its fix', async () => {
-    const { document } = await open('lib/inventory/quorum.ex');
-    const hovers = await until(
-      () => commands.executeCommand<Hover[]>('vscode.executeHoverProvider', document.uri, new Position(8, 6)),
-      (shown) => shown.length > 0,
-      'the hover',
-    );
-    const text = hovers
-      .flatMap(({ contents }) => contents.map((part) => (part instanceof MarkdownString ? part.value : String(part))))
-      .join('\n');
-    assert.match(text, /^Two majorities always share a member/);
-    assert.match(text, /- Fix: \[Require one more than half\]\(command:/);
-  });
-
   // The command lists hovers as they arrive, so it cannot show their order on the screen.
   test("a finding's hover comes once, beside that of a provider that started later", async () => {
     const { document } = await open('lib/inventory/quorum.ex');

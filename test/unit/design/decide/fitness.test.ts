@@ -150,6 +150,12 @@ test('the multi-region answer explains when neither Raft nor Partisan is needed'
 
 test('kind search matches synonyms, and falls back to the general questions', () => {
   const words = {
+    offline: 'cart',
+    'offline cart': 'cart',
+    Raft: 'state',
+    CRDT: 'state',
+    singleton: 'leader',
+    cron: 'job',
     webhook: 'idempotency',
     JWT: 'revocation',
     ranking: 'leaderboard',
