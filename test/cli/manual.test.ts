@@ -4,6 +4,9 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { splitShellWords } from '../../cli/src/action/words';
+import { applicationModule } from '../../design/code/supervision';
+import { withNeeds, withSnippet } from '../support/snippet-needs';
+import { expand, snippet } from '../support/snippets';
 import { commandsNeedingProcess, directory, git, netsplit, read, write } from './netsplit';
 
 const mixProject = `defmodule Shop.MixProject do
@@ -89,6 +92,28 @@ for (const name of ['README.md', ...readdirSync('docs').flatMap((name) => (name.
     assert.ok(stale.length === 0, `These print something else:\n\n${stale.join('\n')}`);
   });
 }
+
+const snippetsPage = readFileSync('docs/snippets.md', 'utf8').replaceAll('\r\n', '\n');
+
+test('the snippets insert what docs/snippets.md shows', () => {
+  const excerpts = [...snippetsPage.matchAll(/^```elixir\n# ([\w-]+), in (\S+)\n([\s\S]*?)^```$/gm)];
+  assert.ok(excerpts.length > 0);
+  for (const [, prefix = '', file = '', shown = ''] of excerpts) {
+    const inserted = expand(snippet(prefix), file, {}, '/src/shop/');
+    assert.ok(shows(shown, inserted), inserted);
+  }
+});
+
+test('a snippet needs the lines that docs/snippets.md shows', async () => {
+  const [, prefix = '', diff = ''] = /`(\S+)` needs these lines:\n\n```diff\n--- ([^`]+)```/.exec(snippetsPage) ?? assert.fail();
+  const project = {
+    'mix.exs': mixProject.replace(/^end/m, '  def application, do: [mod: {Shop.Application, []}]\nend'),
+    'lib/shop/application.ex': applicationModule('Shop'),
+  };
+  const files = await withNeeds(await withSnippet(project, prefix, 'config/runtime.exs'), 'config/runtime.exs');
+  for (const [file = '', ...added] of diff.split('--- ').map((part) => part.split('\n+')))
+    assert.ok(added.length > 0 && shows(`…${added.join('…')}…`, files[file] ?? ''), files[file]);
+});
 
 test('an example is stale if it changes the output, or leaves some out without saying so', async (t) => {
   const isStale = async (shown: string) =>
