@@ -90,7 +90,7 @@ test('the extension’s page has at most 600 words', () => {
   assert.ok(words <= 600, `It has ${words}.`);
 });
 
-test('the README has the figures of the quality page', () => {
+test('the README and the extension’s page have the figures of the quality page', () => {
   const quality = proseOf('docs/rules/quality.md');
   const countsIn = (label: string) =>
     quality
@@ -110,6 +110,7 @@ test('the README has the figures of the quality page', () => {
     `${harderRight} of ${harderRuns} were right and ${harderHarmful} harmful`,
   ];
   for (const figures of [`${found} of ${bugs}`, range, `${good} of ${edits}`, ...wizard]) assert.ok(readme.includes(figures), figures);
+  assert.ok(proseOf('client/extension-page.md').includes(range), range);
 });
 
 test('the changelog has at most 550 words', () => {
