@@ -9,11 +9,12 @@ import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Is
 import { planSeeds, type SeedPlan } from './database/migrations';
 import { LabError } from './error';
 import { NodeGroup } from './group';
+import { hasBootStalled } from './nodes/boot-stall';
 import type { Environment } from './nodes/child';
 import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence } from './nodes/fence';
-import { LabNode, prepareVm, setPeersRequest } from './nodes/node';
+import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
 import { allowPeers, endPeers } from './nodes/peers';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
@@ -369,15 +370,34 @@ export class Lab {
 
   /** Makes exactly these nodes one cluster, and disconnects the lab's other nodes. */
   async connect(nodes: readonly LabNode[]): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.introduce(nodes.includes(node) ? nodes : [])));
-    await Promise.all(nodes.map(({ vm }) => setClusterSize(this.run, vm, nodes.length)));
+    await this.#introduce(nodes, nodes.length);
     for (const node of nodes) await node.connect();
   }
 
-  /** Connects these nodes, then starts the application on one after the other. */
+  /** Lets only these nodes reach each other, as part of a cluster of `size` nodes. */
+  async #introduce(nodes: readonly LabNode[], size: number): Promise<void> {
+    const peersOf = (node: LabNode) =>
+      this.#nodes.map((peer) => ({ name: peer.name, port: nodes.includes(node) && nodes.includes(peer) ? peer.port : null }));
+    await Promise.all(this.#nodes.map((node) => node.introduce(peersOf(node))));
+    await Promise.all(nodes.map(({ vm }) => setClusterSize(this.run, vm, size)));
+  }
+
+  /**
+   * Starts the application on one node after the other. As in a drill, each joins the earlier ones when it starts its discovery library, or
+   * without one, before it boots.
+   */
   async start(nodes: readonly LabNode[]): Promise<void> {
+    let startsDiscovery = false;
+    for (const [index, node] of nodes.entries()) {
+      await this.#introduce(nodes.slice(0, index + 1), nodes.length);
+      if (!startsDiscovery) await node.connect();
+      const stopListening = node.on(discoveryStarted, () => (startsDiscovery = true));
+      const booted = node.startApplication(index === 0).finally(stopListening);
+      // The boot may be waiting for a peer to connect.
+      if (await hasBootStalled(node, booted, this.signal)) await this.connect(nodes);
+      await booted;
+    }
     await this.connect(nodes);
-    for (const node of nodes) await node.startApplication(!this.#nodes.some((other) => other.isRunning));
     await this.closeFence();
   }
 

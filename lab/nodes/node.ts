@@ -9,7 +9,7 @@ import { layoutEnvOf } from './layout';
 import { watchUncopiedPaths } from './notices';
 import { stripTreePrefix } from './paths';
 import type { Project } from './project';
-import { type Event, type NoArgument, type Request, request } from './protocol';
+import { type Event, event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
 import { isUserError, noBusyWaitFlags, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
@@ -34,6 +34,7 @@ export const setPeersRequest = request<{ ports: ReadonlyMap<string, number | nul
 const connect = request<NoArgument, null>('Netsplit.Cluster', 'connect');
 export const listUnknownNodes = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
 const listSubprocesses = request<NoArgument, readonly number[]>('Netsplit.Control', 'programs');
+export const discoveryStarted = event<null>('discovery_started');
 
 export const startTimeoutMs = 60_000;
 
@@ -124,6 +125,7 @@ export async function prepareVm(
 export type PreparedVm = Awaited<ReturnType<typeof prepareVm>>;
 
 export class LabNode {
+  /** Whether the application may be running. True from the beginning of `startApplication`, even if that fails, until it is stopped. */
   #isRunning = false;
 
   private constructor(
@@ -152,11 +154,6 @@ export class LabNode {
     return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }
 
-  /** Whether the application may be running. True from the beginning of `startApplication`, even if that fails, until it is stopped. */
-  get isRunning(): boolean {
-    return this.#isRunning;
-  }
-
   call<Argument, Reply>(what: Request<Argument, Reply>, argument: Argument, timeoutMs?: number): Promise<Reply> {
     return this.vm.call(what, argument, timeoutMs);
   }
@@ -170,8 +167,8 @@ export class LabNode {
     return this.call(evaluate, { code });
   }
 
-  /** Sets the nodes that this one can reach, and drops its connections to others. A port may be that of a relay. */
-  async introduce(peers: readonly Pick<LabNode, 'name' | 'port'>[]): Promise<void> {
+  /** Sets the nodes that this one can reach, and drops its connections to others. A peer without a port is known, but down. */
+  async introduce(peers: readonly { readonly name: string; readonly port: number | null }[]): Promise<void> {
     await this.call(setPeersRequest, { ports: new Map(peers.map(({ name, port }) => [name, port])) });
   }
 

@@ -33,7 +33,10 @@ const umbrella = {
   'apps/shop/lib/shop.ex': `defmodule Shop do
     def start(_, _) do
       count = %{id: :count, start: {Agent, :start_link, [fn -> 0 end, [name: Shop]]}}
-      Supervisor.start_link([{Cluster.Supervisor, [[]]}, count], strategy: :one_for_one)
+      early = Node.list()
+      started = Supervisor.start_link([{Cluster.Supervisor, [[]]}, count], strategy: :one_for_one)
+      :persistent_term.put(:peers, {early, Node.list()})
+      started
     end
 
     def echo(argument), do: tap(argument, &apply(Netsplit.Control, :emit, [:echoed, &1]))
@@ -69,6 +72,11 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.equal(await a.eval(state), '{[:"b@127.0.0.1"], :compiled, :test, :"a@127.0.0.1"}');
     assert.equal(await b.eval('Application.get_env(:web, Web.Endpoint)[:server]'), 'false');
     assert.equal(await b.eval('Protocol.consolidated?(Enumerable)'), 'true');
+  });
+
+  await t.test('a node joins the earlier ones when it starts its discovery', async () => {
+    const peers = ':persistent_term.get(:peers)';
+    assert.deepEqual([await a.eval(peers), await b.eval(peers)], ['{[], []}', '{[], [:"a@127.0.0.1"]}']);
   });
 
   await t.test('the nodes share one compiled mix.exs, loaded as the current Mix project', async () => {
@@ -204,4 +212,26 @@ test('Elixir detection is cached, unless a version manager shim is used or the V
   assert.deepEqual(await find(shimmed), found);
   writeProject({ '.tool-versions': 'elixir 0.1' }, root);
   await assert.rejects(find(shimmed), /`elixir` does not start/);
+});
+
+test('without discovery, a node joins the earlier ones before it boots, and a boot that waits for a peer gets one', async (t) => {
+  const shop = `defmodule Shop do
+    def start(_, _) do
+      if :persistent_term.get(:waits, false), do: Enum.find(Stream.interval(50), fn _ -> Node.list() != [] end)
+      peers = for peer <- Node.list(), do: {peer, is_pid(:rpc.call(peer, Process, :whereis, [Shop]))}
+      Agent.start_link(fn -> {peers, System.get_env("CLUSTER_SIZE")} end, name: Shop)
+    end
+  end`;
+  const lab = await openTestLab(writeProject({ 'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }), 'lib/shop.ex': shop }));
+  t.after(() => lab.close());
+  const nodes = await lab.boot(2);
+  const seenAtBoot = async () => {
+    await lab.stop();
+    await lab.start(nodes);
+    return Promise.all(nodes.map((node) => node.eval('Agent.get(Shop, & &1)')));
+  };
+  const second = '{["a@127.0.0.1": true], "2"}';
+  for (const start of ['first', 'again']) assert.deepEqual(await seenAtBoot(), ['{[], "2"}', second], start);
+  await nodes[0]?.eval(':persistent_term.put(:waits, true)');
+  assert.deepEqual(await seenAtBoot(), ['{["b@127.0.0.1": false], "2"}', second]);
 });

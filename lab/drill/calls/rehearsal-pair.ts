@@ -5,11 +5,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeGroup } from '../../group';
 import type { Label } from '../../history/drill';
+import { hasBootStalled } from '../../nodes/boot-stall';
 import { type LabNode, start } from '../../nodes/node';
 import { type NoArgument, request } from '../../nodes/protocol';
 import { joinPeers, usesDiscoveryLibrary } from '../cluster/discovery';
-import type { Member } from '../cluster/member';
-import { untilBootEndsOrStalls } from '../cluster/startup';
 import type { ProjectTraits } from '../cluster/traits';
 
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
@@ -33,13 +32,9 @@ export class RehearsalPair {
   async start(): Promise<void> {
     const { first, second } = this;
     await this.#introduce([]);
-    const member: Member = { node: first, state: 'booting' };
     const booted = first.call(start, {}, bootTimeoutMs);
-    const end = () => void (member.state = 'up');
-    member.booted = booted.then(end, end);
     if (!second) return void (await booted);
-    await untilBootEndsOrStalls(member, this.signal);
-    if (member.state !== 'booting') await booted;
+    if (!(await hasBootStalled(first, booted, this.signal))) await booted;
     await delay(this.traits.bootGapMs, undefined, { signal: this.signal });
     const joined = this.#join(second).catch(async () => {
       this.second = undefined;

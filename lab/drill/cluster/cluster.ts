@@ -3,14 +3,15 @@ import type { NodeGroup } from '../../group';
 import { consoleLabel, type EventOf, type Label, type NodeReport, type NodeState } from '../../history/drill';
 import type { Link } from '../../history/links';
 import type { Version } from '../../history/versions';
-import { type LabNode, start, startTimeoutMs } from '../../nodes/node';
+import { hasBootStalled } from '../../nodes/boot-stall';
+import { discoveryStarted, type LabNode, start, startTimeoutMs } from '../../nodes/node';
 import { type NoArgument, request } from '../../nodes/protocol';
 import type { LinkState } from '../../nodes/relay';
 import { look, reportEvent, shiftClock } from './agent';
-import { Discovery, discoveryStarted, joinPeers } from './discovery';
+import { Discovery, joinPeers } from './discovery';
 import { applicationMembers, type ExitCause, ignoreNodeExit, isAlive, type Member } from './member';
 import { Recorder } from './recorder';
-import { checkNoUnknownNodes, explainFailedBoot, untilBootEndsOrStalls } from './startup';
+import { checkNoUnknownNodes, explainFailedBoot } from './startup';
 import { defaultTickMs, tickMsOn } from './tick-time';
 import type { ProjectTraits } from './traits';
 
@@ -260,8 +261,8 @@ export class Cluster extends Recorder {
   }
 
   async #untilBootedOrStalled(member: Member): Promise<void> {
-    await untilBootEndsOrStalls(member, this.signal);
-    if (member.state === 'booting') await this.#discovery.keepConnected(member);
+    const hasStalled = await hasBootStalled(member.node, member.booted, this.signal);
+    if (hasStalled && member.state === 'booting') await this.#discovery.keepConnected(member);
     else await member.booted;
   }
 

@@ -1,15 +1,15 @@
 /** Simulates node discovery (DNS or Kubernetes): controls which peers the nodes find and when they connect. */
 import type { Label } from '../../history/drill';
+import { bootingTimeoutMs } from '../../nodes/boot-stall';
 import type { LabNode } from '../../nodes/node';
-import { event, type NoArgument, request } from '../../nodes/protocol';
-import { applicationMembers, bootingTimeoutMs, ignoreNodeExit, isAlive, type Member } from './member';
+import { type NoArgument, request } from '../../nodes/protocol';
+import { applicationMembers, ignoreNodeExit, isAlive, type Member } from './member';
 import type { Recorder } from './recorder';
 
 const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluster', 'advertise');
 const join = request<NoArgument, null>('Netsplit.Cluster', 'join');
 const keepConnected = request<NoArgument, null>('Netsplit.Cluster', 'keep_connected');
 export const usesDiscoveryLibrary = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
-export const discoveryStarted = event<null>('discovery_started');
 
 /** Connects a node to the peers that it can discover. Errors are ignored, since later looks reveal a missing connection. */
 export async function joinPeers(node: LabNode): Promise<void> {

@@ -26,9 +26,6 @@ export interface Member {
   exit?: ExitCause;
 }
 
-/** The timeout of requests to a node that may be busy booting. */
-export const bootingTimeoutMs = 20_000;
-
 export const isAlive = ({ state }: Member): boolean => ['loaded', 'booting', 'up', 'frozen', 'stopping'].includes(state);
 
 /** Returns all members except the console, sorted by label. */

@@ -1,29 +1,11 @@
-/** Monitors the application's start on a node: detects a stalled boot, and explains a failed one. */
-import { setTimeout as delay } from 'node:timers/promises';
+/** Explains why the application's start on a node failed. */
 import { consoleLabel, type Label } from '../../history/drill';
+import { bootingTimeoutMs } from '../../nodes/boot-stall';
 import { isPortTaken, missingNodesError, missingVariableAdvice, startError, startTimeoutError } from '../../nodes/explain';
 import { listUnknownNodes, startTimeoutMs } from '../../nodes/node';
-import { type NoArgument, request } from '../../nodes/protocol';
 import { AgentCrash, AgentError, TimeoutError } from '../../nodes/vm';
 import { look } from './agent';
-import { bootingTimeoutMs, type ExitCause, type Member } from './member';
-
-const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
-
-/** A boot that has loaded no module for this long is assumed to be waiting, e.g. for a quorum. */
-const stallMs = 2500;
-const pollIntervalMs = 250;
-
-/** Resolves when the boot has finished or stalled. */
-export async function untilBootEndsOrStalls(member: Member, signal: AbortSignal): Promise<void> {
-  let [modules, unchanged] = [0, 0];
-  while (member.state === 'booting' && unchanged < stallMs / pollIntervalMs) {
-    await Promise.race([member.booted, delay(pollIntervalMs)]);
-    signal.throwIfAborted();
-    const now = await member.node.call(loadedModules, {}, bootingTimeoutMs).catch(() => modules);
-    [modules, unchanged] = [now, now === modules ? unchanged + 1 : 0];
-  }
-}
+import type { ExitCause, Member } from './member';
 
 /** Throws if the application on one of these nodes has tried to reach a node that is not among `names`. */
 export async function checkNoUnknownNodes(members: readonly Member[], names: ReadonlyMap<Label, string>): Promise<void> {

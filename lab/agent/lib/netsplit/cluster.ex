@@ -139,14 +139,16 @@ defmodule Netsplit.Cluster do
   @spec discover(atom, [term], function) :: :ignore
   def discover(_name, _arguments, _original) do
     drill? = :persistent_term.get(@members, nil) != nil
+    Netsplit.Control.emit(:discovery_started, nil)
 
-    if drill? and not advertised?() do
-      Netsplit.Control.emit(:discovery_started, nil)
+    if drill? do
       await_advertised(2000)
+      Enum.each(members(), &Node.connect/1)
+      keep_connected(%{})
+    else
+      join(%{})
     end
 
-    Enum.each(members(), &Node.connect/1)
-    if drill?, do: keep_connected(%{})
     :ignore
   end
 
