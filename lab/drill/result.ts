@@ -34,6 +34,8 @@ export interface DrillFailure {
   readonly headline?: string;
   readonly message: string;
   readonly place: Place;
+  /** Set if a boot never ended, rather than crashed. */
+  readonly isHang?: true;
   readonly scenario: ScenarioName;
   /** An index into the history's `clusters`. With `at` and `nodes`, it locates the first occurrence. */
   readonly cluster: number;
@@ -47,7 +49,12 @@ export interface DrillFailure {
   readonly possibleCauses?: readonly PossibleCause[];
   /** How many of the conclusive runs had this failure. */
   readonly runs: { readonly failed: number; readonly of: number };
+  /** The repetitions of the drill that had this failure, counted from 1. */
+  readonly repetitions: readonly number[];
 }
+
+/** A failure on one cluster, before it is merged with those of other runs. */
+export type RunFailure = Omit<DrillFailure, 'runs' | 'repetitions'>;
 
 export interface ScenarioOutcome {
   readonly scenario: ScenarioName;

@@ -5,7 +5,10 @@ import type { ResultClass } from './result';
 /** The label of the VM that runs the script, which is not a member of the cluster. */
 export const scriptLabel = 'script';
 
-/** An `on` step that began at `since`. Inside `wait_until`, it is recorded only when its result changes. */
+/** An `on` that takes this long is named in the report. */
+export const slowCallMs = 1000;
+
+/** An `on` step that began at `since`. Inside `wait_until`, it is recorded only if it is slow or its result changes. */
 export interface ScriptCall {
   readonly type: 'script-call';
   readonly since: number;

@@ -6,7 +6,7 @@ import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
 import { findCauseCandidates, possibleCausesOf } from '../../cli/src/drill/possible-causes';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
-import { directory, fixture, netsplit, read } from './netsplit';
+import { directory, fixture, mix, netsplit, read } from './netsplit';
 
 async function candidatesIn(root: string) {
   const notes: string[] = [];
@@ -59,6 +59,22 @@ test('possible causes are limited to two findings of a related rule in the faili
   const linesAt = (file: string, line: number) =>
     possibleCausesOf({ rule: 'drill-deadlock', place: { path: file, line } }, all).map(({ place }) => place.line);
   assert.deepEqual([linesAt('lib/a.ex', 5), linesAt('lib/a.ex', 19), linesAt('lib/b.ex', 5)], [[2], [13, 14], []]);
+});
+
+test('a boot that crashes is traced to the finding on its line, and one that hangs to a missing timeout', async (t) => {
+  const prices = `defmodule Prices do
+  use GenServer
+  def init(_), do: {:ok, Enum.flat_map(Node.list(), &copy/1)}
+  defp copy(peer) do
+    rows = :rpc.call(peer, Prices, :all, [])
+    for {item, price} <- rows, do: {item, price}
+  end
+end
+`;
+  const { found } = await candidatesIn(directory(t, { 'mix.exs': mix, 'lib/prices.ex': prices }));
+  const causesAt = (line: number, hang: { isHang?: true } = {}) =>
+    possibleCausesOf({ rule: 'drill-boot-fails', place: { path: 'lib/prices.ex', line }, ...hang }, found).map(({ rule }) => rule);
+  assert.deepEqual([causesAt(6), causesAt(3), causesAt(5, { isHang: true })], [['rpc-badrpc-unhandled'], [], ['rpc-infinite-timeout']]);
 });
 
 test('a project that cannot be linted gives a note and no causes', async (t) => {

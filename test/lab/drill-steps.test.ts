@@ -67,7 +67,9 @@ test('version 5 silences one link, fills links and empties a disk', async () => 
   assert.equal(majorities.failures[0].steps.at(-1).text, 'the link between a and b goes silent');
 
   assert.equal(JSON.parse(readFileSync(path.join(root, 'links.json'), 'utf8')).version, 5);
-  const rendered = await netsplit(root, ['drill', '--render', 'links.json', '--format', 'json', '--html', 'links.html']);
+  const outputs = ['--format', 'json', '--html', 'links.html', '--output-file', 'pretty:links.txt'];
+  const rendered = await netsplit(root, ['drill', '--render', 'links.json', ...outputs]);
+  assert.match(readFileSync(path.join(root, 'links.txt'), 'utf8'), /^ {2}line \d+, on a: .+ returned /m);
   assert.deepEqual(JSON.parse(rendered.stdout).drills, drills);
   assert.match(readFileSync(path.join(root, 'links.html'), 'utf8'), /closed: c \| a b; silent: a–b/);
 });

@@ -78,7 +78,7 @@ export function storyOf(events: readonly DrillEvent[], partial: readonly Partial
   const failures = partial.map(
     (failure): DrillFailure => ({
       ...{ rule: 'drill-invariant', severity: 'error', message: 'It failed.', place: place(31), scenario: scenarios.at(-1)!, cluster: 0 },
-      ...{ at: sorted.at(-1)!.at, nodes: [], steps: [], details: [], runs: { failed: 1, of: 1 } },
+      ...{ at: sorted.at(-1)!.at, nodes: [], steps: [], details: [], runs: { failed: 1, of: 1 }, repetitions: [1] },
       ...failure,
     }),
   );

@@ -10,7 +10,7 @@ import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { answerLimits, findingsAndSummary, type JsonLabReport, limitLineCount } from './lab-answer';
 
-export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses'> &
+export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses' | 'repetitions'> &
   Place & {
     readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[];
   };

@@ -160,7 +160,7 @@ async function reportDrills(
   const long: ReportWording = {
     ran: describeScenarioTotals(results),
     coverage: () => [...coverageOf(results), ...pointer],
-    pretty: (all, shown, colours) => formatDrill(all, results, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
+    pretty: (all, shown, colours) => formatDrill(all, drills, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
   };
   const short: ReportWording = {
     ran: (all) => verdictOf(all, results),

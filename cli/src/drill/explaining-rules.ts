@@ -30,11 +30,27 @@ const crashRules = [
   'hidden-node-given-work',
 ];
 
+/** Their findings can explain a crash on their own line, whether it ends a process, a boot or the application. */
+export const crashingLineRules: readonly string[] = [
+  ...crashRules,
+  'multicall-failures-ignored',
+  'node-connect-result',
+  'register-result-ignored',
+  'registry-check-then-act',
+  'stop-of-found-process',
+  'call-to-closing-process',
+  'global-lock-result-ignored',
+  'ra-result-shape',
+];
+
+/** They take the place of the rules for `drill-boot-fails` if the boot never ends. */
+export const bootHangRules: readonly string[] = ['rpc-infinite-timeout', 'mnesia-schema-from-visible-nodes'];
+
 /** For each rule of a drill, the rules of `check` whose findings can cause such a failure, the likeliest first. */
 export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-application-exits': [...crashRules, 'global-name-already-started'],
   'drill-assertion-fails': [],
-  'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes', 'rpc-infinite-timeout'],
+  'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes'],
   'drill-calls-fail': [...crashRules.slice(1), 'global-singleton-no-takeover'],
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],

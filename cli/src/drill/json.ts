@@ -8,6 +8,7 @@ import { jsonPlace } from '../lab/findings';
 import { countByStatus } from '../lab/text';
 import type { Report } from '../output/report';
 import { drillFindingsOf, firstStopReason, type JudgedDrill } from './findings';
+import { distinctAnswers } from './script-answers';
 import { drillStatuses } from './text';
 
 export function jsonDrillReport(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter): object {
@@ -52,15 +53,18 @@ export function jsonDrill(
   };
 }
 
-/** Returns the distinct results of the `on` calls in a scripted drill. */
-function scriptAnswers({ clusters }: DrillHistory, shown: PathFormatter): readonly object[] {
-  const answers = clusters
-    .flatMap(({ events }) => events.filter((event) => event.type === 'script-call'))
-    .map(({ node, text, outcome, answer, place }) => ({ node, text, outcome, answer, ...jsonPlace(place, shown) }));
-  return [...new Map(answers.map((each) => [JSON.stringify(each), each])).values()];
+function scriptAnswers(history: DrillHistory, shown: PathFormatter): readonly object[] {
+  return distinctAnswers(history).map(({ node, text, outcome, answer, place }) => ({
+    node,
+    text,
+    outcome,
+    answer,
+    ...jsonPlace(place, shown),
+  }));
 }
 
-export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: PathFormatter): object {
+export function jsonFailure(failure: DrillFailure, shown: PathFormatter): object {
+  const { place, steps, possibleCauses, isHang: _isHang, repetitions: _repetitions, ...rest } = failure;
   return {
     ...rest,
     ...jsonPlace(place, shown),

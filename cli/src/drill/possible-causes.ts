@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { rules } from '../../../core/rules/index';
+import { isOneOf } from '../../../core/text/one-of';
 import { positionAt } from '../../../core/text/positions';
 import type { DrillFailure, PossibleCause } from '../../../lab/drill/result';
 import { relativePath } from '../files/shown-paths';
@@ -11,7 +12,7 @@ import { openWorkspace } from '../lint/open-workspace';
 import type { ReportedFinding } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
-import { possibleCauseRules } from './explaining-rules';
+import { bootHangRules, crashingLineRules, possibleCauseRules } from './explaining-rules';
 
 /** A finding, with the first and last line of its module, or of its file if it is in none. */
 export interface CauseCandidate extends PossibleCause {
@@ -32,7 +33,7 @@ export async function findCauseCandidates(root: string, configuration: string | 
 }
 
 async function lintForCauseCandidates(root: string, configuration: string | undefined, cwd: string): Promise<readonly CauseCandidate[]> {
-  const wanted = new Set(Object.values(possibleCauseRules).flat());
+  const wanted = new Set([...Object.values(possibleCauseRules).flat(), ...crashingLineRules, ...bootHangRules]);
   const run = await openWorkspace(cwd, [root], { configuration });
   const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
   const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd, suggesting: true });
@@ -56,12 +57,22 @@ async function lintForCauseCandidates(root: string, configuration: string | unde
 }
 
 /**
- * Returns up to `maxCauses` findings in the failure's module whose rule can explain the failure. If the project has only one finding of
- * those rules, returns it wherever it is.
+ * Returns up to `maxCauses` findings whose rule can explain the failure: for a crash those on its line, or else those in its module. If the
+ * project has only one finding of those rules, returns it wherever it is.
  */
-export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly CauseCandidate[]): readonly PossibleCause[] {
+export function possibleCausesOf(
+  failure: Pick<DrillFailure, 'rule' | 'place' | 'isHang'>,
+  all: readonly CauseCandidate[],
+): readonly PossibleCause[] {
   const { path: file, line } = failure.place;
-  const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));
+  const findingsOf = (ids: readonly string[]) => [...new Set(ids)].flatMap((id) => all.filter(({ rule }) => rule === id));
+  const ids = failure.isHang ? bootHangRules : (possibleCauseRules[failure.rule] ?? []);
+  const isCrash = !failure.isHang && isOneOf(failure.rule, 'drill-boot-fails', 'drill-application-exits', 'drill-process-crashes');
+  const onLine = findingsOf(isCrash ? [...ids, ...crashingLineRules] : []).filter(
+    ({ place }) => place.path === file && place.line === line,
+  );
+  const fitting = findingsOf(ids);
   const near = fitting.filter(({ place, module }) => place.path === file && module.from <= line && line <= module.to);
-  return (fitting.length === 1 ? fitting : near).slice(0, maxCauses).map(({ module: _, ...cause }) => cause);
+  const causes = onLine.length > 0 ? onLine : fitting.length === 1 ? fitting : near;
+  return causes.slice(0, maxCauses).map(({ module: _, ...cause }) => cause);
 }

@@ -9,6 +9,7 @@ import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { drillFindingsOf, type JudgedDrill } from './findings';
+import { answerLines } from './script-answers';
 import { describeFailedRunCount, findingBlocks } from './text';
 
 /** Formats the findings, a row per scenario and the verdict. `timeline` is the path of the HTML timeline, if one was written. */
@@ -33,7 +34,8 @@ const reportedFailures = (report: Report, result: DrillResult) =>
     finding.occurrences.flatMap(({ failure, source }) => (source === result ? failure : [])),
   );
 
-function drillSummaryLines({ history, result }: JudgedDrill, report: Report, hasOthers: boolean, colours: Colours): readonly string[] {
+function drillSummaryLines(judged: JudgedDrill, report: Report, hasOthers: boolean, colours: Colours): readonly string[] {
+  const { history, result } = judged;
   const { drill, scenarios, gaps = [] } = result;
   const checked = result.status === 'passed' ? describeChecks(result) : '';
   const timeOf = ({ status, durationMs }: ScenarioOutcome) =>
@@ -54,6 +56,7 @@ function drillSummaryLines({ history, result }: JudgedDrill, report: Report, has
   return [
     ...(drill.place || hasOthers ? [colours.bold(oneLine(drill.name))] : []),
     ...rowLines(rows, colours),
+    ...answerLines(judged, colours),
     ...[...(checked && scenarios.length > 1 ? [`${capitalize(checked)}.`] : []), ...gaps].map(oneLine),
   ];
 }

@@ -7,9 +7,10 @@ import { joinParagraphs } from '../lab/summary';
 import { countByStatus, describeStatusCounts, findingHead } from '../lab/text';
 import { type Report, severities } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
-import { type DrillFinding, drillFindingsOf } from './findings';
+import { type DrillFinding, drillFindingsOf, type JudgedDrill } from './findings';
 import { keptDrillSteps } from './kept-steps';
 import { measurementLines } from './measurement';
+import { answerLines } from './script-answers';
 
 export const drillStatuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
 
@@ -34,10 +35,11 @@ export function findingBlocks(
   return [...caveats, ...measured, ...findings];
 }
 
-export function formatDrill(report: Report, results: readonly DrillResult[], shown: PathFormatter, colours: Colours): string {
+export function formatDrill(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter, colours: Colours): string {
+  const results = drills.map(({ result }) => result);
   return joinParagraphs([
     ...findingBlocks(report, results, shown, colours),
-    ...results.map((result) => summaryOf(result, shown, colours)),
+    ...drills.map((drill) => summaryOf(drill, shown, colours)),
     [colours.bold(report.conclusion ?? '')],
   ]);
 }
@@ -80,7 +82,8 @@ function failureDetailLines(
 }
 
 /** Returns a heading, a line for each scenario, and the drill's coverage notes. */
-function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: PathFormatter, colours: Colours): readonly string[] {
+function summaryOf(judged: JudgedDrill, shown: PathFormatter, colours: Colours): readonly string[] {
+  const { drill, scenarios, coverage, caveat } = judged.result;
   const paints: Partial<Record<DrillStatus, Colours['dim']>> = { failed: colours.red, passed: colours.green, inconclusive: colours.yellow };
   const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
   const nameWidth = width(scenarios.map(({ scenario }) => scenario));
@@ -101,6 +104,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: P
   return [
     `${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`,
     ...lines,
+    ...answerLines(judged, colours),
     ...coverage.filter((text) => text !== caveat).map(oneLine),
   ];
 }

@@ -7,7 +7,7 @@ import type { DrillHistory, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
 import { type Cause, causesOf } from '../../oracles/drill/causes';
 import type { SuspectedClash } from '../../oracles/drill/mixed-versions';
-import type { DrillFailure } from '../result';
+import type { RunFailure } from '../result';
 import { findCrossVersionMessage } from './crossing';
 import { describeFailure } from './failure';
 
@@ -64,7 +64,7 @@ function kindOf({ raised, problem }: SuspectedClash): { readonly kind: ClashKind
   return { kind, key: `${kind.what} ${kind.error.exec(text)?.[1]}` };
 }
 
-type Failure = Omit<DrillFailure, 'runs' | 'cluster'>;
+type Failure = Omit<RunFailure, 'cluster'>;
 
 /** Groups the clashes into failures. If any raised an error, the others (such as an exit or data loss) usually become its consequences. */
 export function describeClashes(history: DrillHistory, timeline: Timeline, clashes: readonly SuspectedClash[]): readonly Failure[] {

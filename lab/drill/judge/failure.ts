@@ -8,7 +8,7 @@ import { type Cause, ruleByProblemKind } from '../../oracles/drill/causes';
 import type { DetectedProblem, Problem } from '../../oracles/drill/index';
 import { crashCascadeMs, isAbsentFromControl, restartLimitText } from '../../oracles/drill/lifecycle';
 import { nodesText } from '../../oracles/drill/text';
-import type { DrillFailure, DrillStep } from '../result';
+import type { DrillStep, RunFailure } from '../result';
 import { timelineRowsOf } from '../script/timeline';
 import { generatedCallDetails } from './made-up-calls';
 
@@ -16,7 +16,7 @@ const maxDetails = 12;
 const maxReports = 8;
 const maxMessageLength = 160;
 
-export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<DrillFailure, 'runs' | 'cluster'> {
+export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<RunFailure, 'cluster'> {
   const [first] = cause.sightings;
   const all = [...cause.sightings, ...cause.consequences];
   const problems = cause.sightings.map(({ problem }) => problem);
@@ -38,6 +38,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     headline: headlineOf({ ...first.problem, nodes }, subjects, written.length, history.drill.expressions.observe?.text),
     message: truncatedMessageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first)),
     place,
+    ...(kind === 'boot-hangs' && { isHang: true }),
     scenario: first.scenario,
     at: first.at,
     nodes,

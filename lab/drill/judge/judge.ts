@@ -6,21 +6,23 @@ import { causesOf } from '../../oracles/drill/causes';
 import { type Examination, examine } from '../../oracles/drill/index';
 import { judgeMixedVersions } from '../../oracles/drill/mixed-versions';
 import { stateOf } from '../../oracles/drill/state';
-import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from '../result';
+import type { DrillFailure, DrillResult, DrillStatus, RunFailure, ScenarioOutcome } from '../result';
 import { describeClashes } from './clash';
 import { type Coverage, coverageOf, killAllAdvice, repeatBootAdvice } from './coverage';
 import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
 import { measurementOf } from './measurement';
+import { slowCallNotes } from './slow-calls';
 import { missedSetupDoubt, whyUnformed } from './unformed';
 
 /** One scenario on one cluster. */
 interface ScenarioRun {
   readonly scenario: ScenarioName;
+  readonly repetition: number;
   readonly durationMs: number;
   /** Why the run did not finish, or could not check everything. Makes the run inconclusive unless it has `failures`. */
   readonly doubt: string | undefined;
-  readonly failures: readonly Omit<DrillFailure, 'runs'>[];
+  readonly failures: readonly RunFailure[];
   readonly notes: readonly string[];
 }
 
@@ -68,6 +70,7 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
       : causesOf(own).map((cause) => describeFailure(history, timeline, cause));
     return discountFenceFailures(events, start?.at ?? 0, end?.at ?? Infinity, {
       scenario,
+      repetition: timeline.repetition,
       durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
       doubt: end
         ? (mixture?.doubt ?? end.aborted ?? unknown ?? missedSetupDoubt(history, timeline))
@@ -82,12 +85,14 @@ const conclusiveRuns = (runs: readonly ScenarioRun[]) => runs.filter(({ doubt, f
 
 /** Deduplicates failures by rule and location, keeping the first occurrence and counting the runs that had it. */
 function failuresOf(runs: readonly ScenarioRun[]): readonly DrillFailure[] {
-  const keyOf = ({ rule, place }: Omit<DrillFailure, 'runs'>) => `${rule} ${place.path}:${place.line}`;
+  const keyOf = ({ rule, place }: RunFailure) => `${rule} ${place.path}:${place.line}`;
   const found = new Map<string, DrillFailure>();
   for (const failure of runs.flatMap(({ failures }) => failures)) {
     const key = keyOf(failure);
-    const failed = runs.filter(({ failures }) => failures.some((other) => keyOf(other) === key)).length;
-    if (!found.has(key)) found.set(key, { ...failure, runs: { failed, of: conclusiveRuns(runs).length } });
+    if (found.has(key)) continue;
+    const failed = runs.filter(({ failures }) => failures.some((other) => keyOf(other) === key));
+    const repetitions = failed.map(({ repetition }) => repetition);
+    found.set(key, { ...failure, runs: { failed: failed.length, of: conclusiveRuns(runs).length }, repetitions });
   }
   return [...found.values()];
 }
@@ -103,7 +108,7 @@ function outcomeOf(
   const outcome = {
     scenario,
     runs: { failed, of: conclusiveRuns(runs).length },
-    notes: [...new Set(runs.flatMap(({ notes }) => notes))],
+    notes: [...new Set(runs.flatMap(({ notes }) => notes)), ...(scenario === 'steps' ? slowCallNotes(history) : [])],
     durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
   };
   if (failed > 0) return { ...outcome, status: 'failed' };

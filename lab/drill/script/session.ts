@@ -2,6 +2,7 @@
 import { mask } from '../../../core/text/mask';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillOutline, Label } from '../../history/drill';
+import { slowCallMs } from '../../history/script';
 import type { LabNode } from '../../nodes/node';
 import { AgentError, TimeoutError } from '../../nodes/vm';
 import { outcomeText } from '../../oracles/drill/script';
@@ -139,9 +140,10 @@ export class ScriptSession {
       return { outcome: 'unanswered', answer, result: null };
     });
     const key = `${node} ${line} ${text}`;
-    const isRepeated = isPoll && this.#polled.get(key) === call.answer;
+    const isSlow = cluster.now() - since >= slowCallMs;
+    const isRepeated = isPoll && !isSlow && this.#polled.get(key) === call.answer;
     if (isPoll) this.#polled.set(key, call.answer);
-    if (!isRepeated && !this.#hasEnded && ++this.#calls <= maxRecordedCalls) {
+    if (!isRepeated && !this.#hasEnded && (++this.#calls <= maxRecordedCalls || isSlow)) {
       cluster.record({ type: 'script-call', since, node, text, place: { ...this.script.place, line }, ...call });
       if (this.#calls === maxRecordedCalls) this.stage.step(`calls after the first ${maxRecordedCalls} are not listed`);
     }

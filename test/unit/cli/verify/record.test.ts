@@ -37,6 +37,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: re
       steps: [{ at: 0, text: message }],
       details: [],
       runs: { failed: 2, of: 3 },
+      repetitions: [1, 2],
     };
     const check: Check = {
       id: name,

@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { drillDetails } from '../../../../../cli/src/assistant/drill-answer';
+import { answerLines } from '../../../../../cli/src/drill/script-answers';
+import { noColours } from '../../../../../cli/src/terminal/text';
 import { judge } from '../../../../../lab/drill/judge/judge';
 import { scriptResultChanges } from '../../../../../lab/drill/picture/script';
 import type { DrillResult } from '../../../../../lab/drill/result';
 import { timelineRowsOf } from '../../../../../lab/drill/script/timeline';
-import type { DrillEvent, DrillOutline, Look } from '../../../../../lab/history/drill';
+import type { DrillEvent, DrillHistory, DrillOutline, Look } from '../../../../../lab/history/drill';
 import type { ScriptEnd } from '../../../../../lab/history/script';
+import { classFor } from '../../../../support/results';
 
 const at = 0;
 const labels = ['a', 'b', 'c'];
@@ -35,8 +38,8 @@ const look = (seenBy: (node: string) => Partial<Look>): DrillEvent => ({
 });
 const ledBy = (pid: string): DrillEvent => look((node) => (node === pid ? { names: [{ registry: 'role', name: 'leader', pid }] } : {}));
 
-/** Judges a script with these events, which come half a second apart. */
-function resultOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline>, end: Partial<ScriptEnd>): DrillResult {
+/** The history of a script with these events, which come half a second apart. Each one's `since` is relative to its time. */
+function historyOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline>, end: Partial<ScriptEnd>): DrillHistory {
   const untimed: readonly DrillEvent[] = [
     { at, type: 'scenario', scenario: 'steps' },
     ...labels.map((node) => ({ at, type: 'node', node, state: 'up' }) as const),
@@ -45,8 +48,12 @@ function resultOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline>, 
     { at, type: 'script-end', outcome: 'finished', place, text: '', details: [], assertions: 0, ...end },
     { at, type: 'scenario-end', scenario: 'steps' },
   ];
-  const events = untimed.map((event, index) => ({ ...event, at: index * 500, since: index * 500 }));
-  return judge({
+  const events = untimed.map((event, index) => ({
+    ...event,
+    at: index * 500,
+    since: index * 500 + ('since' in event ? (event.since ?? 0) : 0),
+  }));
+  return {
     drill: {
       id: 'steps',
       name: 'steps',
@@ -63,8 +70,10 @@ function resultOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline>, 
     control: { repetition: 1, events: [] },
     clusters: [{ repetition: 1, events }],
     notes: [],
-  });
+  };
 }
+
+const resultOf = (...script: Parameters<typeof historyOf>): DrillResult => judge(historyOf(...script));
 
 function verdictOf(steps: readonly DrillEvent[], outline: Partial<DrillOutline> = {}, assertions = 1): string {
   const { status, failures, scenarios } = resultOf(steps, outline, { assertions });
@@ -135,6 +144,31 @@ test('repeated calls share a row until the answer changes or a step comes betwee
       ({ text }) => text,
     ),
     ['f() returns :ok on nodes a, b and c (6 calls)', 'the cut heals', 'f() returns :ok on nodes a, b and c', 'f() returns :error'],
+  );
+});
+
+test('a passing script lists its results in all runs, and a loop does not crowd out its refusal', () => {
+  const classed = (answer: string, node = 'a') => ({ ...call('f()', node, answer), class: classFor(answer) });
+  const loop = [1, 2, 3, 4, 5].map((id) => classed(`{:ok, ${id}}`));
+  const history = historyOf([...loop, classed('{:error, :busy}', 'b')], {}, { assertions: 1 });
+  const clusters = [...history.clusters, ...historyOf([classed('{:error, :busy}')], {}, { assertions: 1 }).clusters];
+  assert.deepEqual(answerLines({ history: { ...history, clusters }, result: judge(history) }, noColours), [
+    ...[1, 2, 3].map((id) => `  line 3, on a: f() returned {:ok, ${id}}`),
+    '  line 3, on a and b: f() returned {:error, :busy}',
+    '  … 2 other results, which --format json lists',
+  ]);
+});
+
+test('a script names each call that took a second or more, with its longest time', () => {
+  const taking = (ms: number, text: string, node?: string) => ({ ...call(text, node), since: -ms });
+  const { status, scenarios } = resultOf(
+    [taking(999, 'f()'), taking(1500, 'g()'), taking(2000, 'h()'), taking(61_000, 'h()', 'b')],
+    {},
+    { assertions: 1 },
+  );
+  assert.deepEqual(
+    [status, scenarios[0]?.notes],
+    ['passed', ['`h()` took 61.0 s on node b, at line 3.', '`g()` took 1.5 s on node a, at line 3.']],
   );
 });
 
