@@ -34,7 +34,7 @@ const checkStatusByDrillStatus: Readonly<Record<DrillStatus, Check['status']>> =
 };
 
 function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] {
-  const { id, name, place, acceptUnavailable } = history.drill;
+  const { id, name, place, acceptUnavailable, repeat } = history.drill;
   const { scenarios, failures, watched } = judge(history);
   const basics = servicesEverProvided(history);
   return scenarios.map(({ scenario, status, reason, runs }): Check => {
@@ -49,6 +49,8 @@ function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] 
       failures: failures.filter((failure) => failure.scenario === scenario),
       acceptUnavailable,
       runs: runs.of,
+      failedRuns: runs.failed,
+      drill: { id, name, repeat },
       watchesOwnCode: Object.values(watched.own ?? {}).some((list) => list.length > 0),
       basics,
       services: history.clusters.flatMap((timeline) => servicesIn(history, timeline, scenario)),

@@ -49,6 +49,10 @@ export interface Check {
   readonly acceptUnavailable?: string | undefined;
   /** Drills only: the number of conclusive runs. */
   readonly runs?: number;
+  /** Drills only: how many of them failed. */
+  readonly failedRuns?: number;
+  /** Drills only: the drill that has this scenario. `runs` exceeds its `repeat` for `boot`, which each cluster runs. */
+  readonly drill?: { readonly id: string; readonly name: string; readonly repeat: number };
   /** Drills only: whether the drill monitored any expression, registered name or process group from the user's code. */
   readonly watchesOwnCode?: boolean;
   /** Drills only: whether any node ever accepted a write or held each exclusive role, in any scenario of the drill. */
@@ -120,6 +124,8 @@ export interface VerdictReason {
   readonly message: string;
   /** A loss of availability, which `accept_unavailable` would accept. */
   readonly isAcceptable?: true;
+  /** The `--repeat` that can tell a fix from chance. */
+  readonly repeat?: number | undefined;
   /** It is about something that is the same in both versions. */
   readonly isAsBefore?: true;
   readonly place?: Place | undefined;

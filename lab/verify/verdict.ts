@@ -1,12 +1,13 @@
 /** Computes the verdict from the results of both versions, without side effects. */
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
+import { mayBeChance, repeatFor } from './chance';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Verdict, VerdictReason } from './result';
 import { hasHeld } from './status';
 import { testChanges } from './test-changes';
 
-/** A drill must pass this many times, because its result depends on timing. */
+/** The fewest runs of each version that can rule out chance, if every run of the old one fails. */
 export const minDrillRuns = 3;
 
 const kindsBySeverity: readonly VerdictReason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
@@ -26,7 +27,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const { ref, before, after, problems, edited = [], editedDuringRun = [], isCodeUnchanged } = comparison;
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
-  const fixedPairs = pairs.filter(({ now, old }) => old && reproduced.includes(old) && hasFixedFailure(old, now));
+  const fixedPairs = pairs.flatMap(({ now, old }) => (old && reproduced.includes(old) && hasFixedFailure(old, now) ? { old, now } : []));
   const context = { ref, silenced, hasFixedFailure: fixedPairs.length > 0 };
   const missed = problems.length > 0 ? [] : reproduced.filter((check) => !pairs.some(({ old }) => old === check));
   const doubts = [
@@ -41,6 +42,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   ];
   const reasons = [
     ...doubts.map((message): VerdictReason => ({ kind: 'unknown', message })),
+    ...chanceReasons(fixedPairs, ref),
     ...pairs.flatMap(({ now, old }) =>
       [...statusReasons(old, now, context), ...(old ? behaviourReasons(old, now) : [])].map(
         (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
@@ -49,6 +51,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     ...edited.map(
       (file): VerdictReason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
     ),
+    ...(reproduced.length === 0 ? rareFailureNotes(before.checks, ref) : []),
     ...testChanges(before.tests, after.tests, ref),
   ].sort((x, y) => kindsBySeverity.indexOf(x.kind) - kindsBySeverity.indexOf(y.kind));
 
@@ -87,8 +90,40 @@ const firstSentenceOf = (message: string): string => truncateLine(message.split(
 const failuresWithSameRule = ({ rule }: Failure, check: Check | undefined): readonly Failure[] =>
   check?.failures.filter((failure) => failure.rule === rule) ?? [];
 
-const hasFixedFailure = (old: Check, now: Check): boolean =>
-  (hasHeld(now) || now.status === 'failed') && old.failures.some((failure) => failuresWithSameRule(failure, now).length === 0);
+const goneFailures = (old: Check, now: Check): readonly Failure[] =>
+  old.failures.filter((failure) => failuresWithSameRule(failure, now).length === 0);
+
+const hasFixedFailure = (old: Check, now: Check): boolean => (hasHeld(now) || now.status === 'failed') && goneFailures(old, now).length > 0;
+
+/**
+ * Doubts each drill that failed too rarely for its passes to show a fix. It counts whole repetitions, since the scenarios of one may share
+ * a cluster. Races control the schedule, and confirm a failure by replays.
+ */
+function chanceReasons(fixedPairs: readonly Readonly<Record<'old' | 'now', Check>>[], ref: string): readonly VerdictReason[] {
+  const drills = new Map(fixedPairs.flatMap(({ now: { drill, place } }) => (drill ? [[drill.id, { ...drill, place }] as const] : [])));
+  const reasons = [...drills.values()].flatMap(({ id, name, repeat: runs, place }): readonly VerdictReason[] => {
+    const scenarios = fixedPairs.filter(({ now }) => now.drill?.id === id);
+    const gone = scenarios.flatMap(({ old, now }) => goneFailures(old, now));
+    const failed = new Set(gone.flatMap((failure) => ('repetitions' in failure ? failure.repetitions : []))).size;
+    const passed = Math.min(runs, ...scenarios.map(({ now }) => now.runs ?? 0));
+    if (!mayBeChance(failed, runs, passed)) return [];
+    const repeat = repeatFor(failed / runs);
+    const doubt = `it failed in ${failed} of ${runs} runs at ${ref}, so ${countWithNoun(passed, 'run')} without that failure may be chance.`;
+    const advice = repeat ? `Use \`--repeat ${repeat}\` to tell.` : 'It is too rare for more runs to tell, so make the drill provoke it.';
+    return [{ kind: 'unknown', place, repeat, message: `${name}: ${doubt} ${advice}` }];
+  });
+  // The rarest comes first, so that the first `--repeat` is enough for all.
+  return reasons.sort((x, y) => (y.repeat ?? Number.MAX_VALUE) - (x.repeat ?? Number.MAX_VALUE));
+}
+
+/** Says how many runs would show a failure that is just too rare for those that passed. */
+function rareFailureNotes(before: readonly Check[], ref: string): readonly VerdictReason[] {
+  const runs = before.find((check) => check.kind === 'drill' && hasHeld(check))?.drill?.repeat;
+  const repeat = runs && repeatFor(1 / (runs + 1));
+  return repeat
+    ? [{ kind: 'note', repeat, message: `${runs} runs at ${ref} can miss a rare failure. Use \`--repeat ${repeat}\` to look for one.` }]
+    : [];
+}
 
 function statusReasons(old: Check | undefined, now: Check, context: Context): readonly VerdictReason[] {
   const { ref, hasFixedFailure } = context;

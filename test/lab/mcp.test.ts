@@ -141,7 +141,10 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
     { onprogress: ({ message = '' }) => messages.push(message), resetTimeoutOnProgress: true },
   );
   assert.ok(!failed, text);
-  assert.match(text, /^Fixed: .+failed at HEAD, now passed 3 times\..+Keep test\/netsplit\/election\.drill\.exs with the fix\./s);
+  assert.match(
+    text,
+    /^Fixed: .+failed at HEAD in 3 of 3 runs, now passed 3 times\..+Keep test\/netsplit\/election\.drill\.exs with the fix\./s,
+  );
   assert.match(text, /^project-learnings\.md: /m);
   assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
   assert.match(messages.join('\n'), /HEAD/);

@@ -53,8 +53,12 @@ test('drills overlap unless --serial, the tests run alone, and an error or an ab
   assert.deepEqual(labsAtTests, [1, 1]);
   // The change is worse, so the default scenarios are dropped.
   assert.deepEqual(
-    [...before.checks, ...after.checks].map(({ status, runs }) => `${status} in ${runs} runs`),
-    ['passed in 3 runs', 'failed in 3 runs'],
+    [...before.checks, ...after.checks].map(({ status, failedRuns, runs }) => `${status}: ${failedRuns} of ${runs} runs failed`),
+    ['passed: 0 of 3 runs failed', 'failed: 3 of 3 runs failed'],
+  );
+  assert.deepEqual(
+    after.checks.flatMap(({ failures }) => failures.flatMap((each) => ('repetitions' in each ? each.repetitions : []))).sort(),
+    [1, 2, 3],
   );
 
   for (const serial of [false, true]) {

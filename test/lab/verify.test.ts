@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { directorySnapshot, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { startVerify } from '../support/lab-cli';
-import { commitAndTag, git } from '../support/lab-versions';
+import { commitAndTag } from '../support/lab-versions';
 
 const lock = (take: string) => `defmodule Shop do
   def start(_, _), do: Agent.start_link(fn -> :free end, name: Shop)
@@ -27,7 +27,7 @@ const suite = (tag = '') => `defmodule ShopTest do
 end
 `;
 
-test("verify distinguishes a fix from rejecting every call or silencing the rule, and caches the base commit's results", async () => {
+test("verify distinguishes a fix from rejecting every call, and caches the base commit's results", async () => {
   const top = commitAndTag('v1', {
     'app/mix.exs': manifest,
     'app/lib/shop.ex': faulty,
@@ -67,35 +67,11 @@ test("verify distinguishes a fix from rejecting every call or silencing the rule
   assert.match(refusing.stdout, /takes: it passed at HEAD, and now fails.*\n.*has a state: .* deleted or skipped/);
   assert.match(refusing.stderr, /Reusing the results of the races at HEAD[\s\S]*Reusing the results of the tests/);
 
-  writeProject({ 'lib/shop.ex': faulty, '.netsplit.json': '{ "rules": { "race-not-serializable": "off" } }' }, root);
-  const silenced = await verify('--no-tests', '--format', 'junit');
-  assert.equal(silenced.status, 1, silenced.stderr);
-  assert.match(silenced.stdout, /<failure .*Not fixed.*now silences race-not-serializable/);
-
   const { child, ended } = startVerify(root, ['--format', 'events']);
   child.stdout.once('data', () => child.kill('SIGINT'));
   const interrupted = await ended;
   assert.equal(interrupted.status, 2);
   assert.match(interrupted.stdout, /"verdict":"not-reproduced".*"stopped":"interrupted"/);
-});
-
-test('verify reports missing prerequisites before running anything', async () => {
-  const root = writeProject({ 'mix.exs': manifest });
-  const refuses = async (expected: RegExp, ...args: readonly string[]) => {
-    const { status, stderr } = await startVerify(root, args).ended;
-    assert.equal(status, 2);
-    assert.match(stderr, expected);
-    assert.doesNotMatch(stderr, /This runs/);
-  };
-  await refuses(/no race or drill files .* --save/);
-  writeProject(raceFile, root);
-  await refuses(/not in a git repository.*git init/);
-  git(root, 'init');
-  await refuses(/no commit yet/);
-  commitAndTag('v1', {}, root);
-  await refuses(/cannot find the commit `v0`/, '--against', 'v0');
-  await refuses(/--root-cause.*--write/, '--root-cause', 'No lock.');
-  await refuses(/cannot be written/, '--write', 'missing/notes.md');
 });
 
 test('verify names a flaky test, and cannot tell if the fence breaks a setup_all or the code changes meanwhile', async () => {

@@ -1,4 +1,5 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
+import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Place } from '../../../lab/history/place';
 import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
 import { describeStatusCounts } from '../lab/text';
@@ -8,12 +9,12 @@ import { drillDetails, type JsonDrillFailure } from './drill-answer';
 import { answerLimits, limitLineCount } from './lab-answer';
 import { type JsonRaceFailure, raceDetails } from './race-answer';
 
-interface JsonResult extends Pick<Check, 'status' | 'runs'> {
+interface JsonResult extends Pick<Check, 'status' | 'runs' | 'failedRuns'> {
   readonly failures: readonly (JsonDrillFailure | JsonRaceFailure)[];
 }
 
 interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
-  readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message' | 'isAcceptable'> & Partial<Place>)[];
+  readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message' | 'isAcceptable' | 'repeat'> & Partial<Place>)[];
   readonly against: { readonly ref: string };
   readonly checks: readonly (Pick<Check, 'kind' | 'name'> &
     Partial<Place> & { readonly before?: JsonResult; readonly after: JsonResult })[];
@@ -25,11 +26,11 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
   const { conclusion, reasons, against, checks, tests } = report;
   const reasonLines = reasons.map(({ kind, message, path, line }) => `${kind}: ${message}${path ? ` (${path}:${line})` : ''}`);
   const written = checks.filter(({ kind }) => kind !== 'default');
-  const rows = written.map(({ name, before, after: { status, runs = 0 } }) =>
-    oneLine(
-      `${name}: ${before?.status ?? 'not run'} at ${against.ref}, now ${status}${status === 'passed' && runs > 1 ? ` ${runs} times` : ''}.`,
-    ),
-  );
+  const rows = written.map(({ name, before, after }) => {
+    const { status, runs = 0 } = after;
+    const often = status === 'passed' && runs > 1 ? ` ${runs} times` : describeFailureRate(after);
+    return oneLine(`${name}: ${before?.status ?? 'not run'} at ${against.ref}${describeFailureRate(before)}, now ${status}${often}.`);
+  });
   const amounts = describeDefaultScenarios(checks.map(({ kind, name, after }) => ({ kind, name, status: after.status })));
   const failures = checks
     .flatMap(({ kind, before, after }) => (kind === 'default' && before?.status === 'failed' ? [] : after.failures))
@@ -60,7 +61,10 @@ function nextStep({ verdict, reasons, checks, stopped }: JsonVerify): string {
     const guards = checks.flatMap(({ before, path }) => (before?.status === 'failed' && path ? path : []));
     return `Keep ${[...new Set(guards)].join(', ')} with the fix.`;
   }
-  if (reasons[0]?.kind === 'unknown') return 'Remove what made it inconclusive, and run it again.';
+  if (reasons[0]?.kind === 'unknown')
+    return reasons[0].repeat
+      ? `Run it again with \`repeat: ${reasons[0].repeat}\`.`
+      : 'Remove what made it inconclusive, and run it again.';
   if (verdict === 'not-reproduced')
     return 'If the fix is committed, name a commit that has the bug with `against`. Otherwise, first make the race or drill file fail without the fix.';
   const loss = reasons.some(({ isAcceptable }) => isAcceptable)

@@ -1,20 +1,14 @@
 /** `netsplit verify`: run the race and drill files before and after a change, and say whether it is a fix. */
 import path from 'node:path';
-import type { Verdict, VerifyProgress } from '../../../lab/verify/result';
+import type { VerifyProgress } from '../../../lab/verify/result';
 import { knowledgeBaseOf } from '../design/knowledge-base';
-import { createPathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, labCommand } from '../lab/command';
 import type { ProgressFormatter } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { describeFlags, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
-import { oneLine } from '../terminal/text';
-import { occurrencesOf, silencedFailures } from '../verify/findings';
-import { jsonVerify } from '../verify/json';
 import { readVerifyOptions, verifyFlags } from '../verify/options';
-import { isProductionUnchanged } from '../verify/production-code';
-import { recordVerifiedFix, withoutKnowledgeBase } from '../verify/record';
-import { formatVerdict, nextStep, reasonLines } from '../verify/text';
+import { reportVerdict } from '../verify/report';
 
 const help = `Check a fix: run your race and drill files on the code of a commit and on the working tree, and compare the results.
 Also run the tests and, beside drill files, the default scenarios.
@@ -46,8 +40,6 @@ export const verify = labCommand({
   run,
 });
 
-const exitStatusByVerdict: Readonly<Record<Verdict['verdict'], ExitStatus>> = { fixed: 0, 'not-fixed': 1, worse: 1, 'not-reproduced': 2 };
-
 const progressFormatter: ProgressFormatter<VerifyProgress> = { isFrequent: true, json: (event) => event, status: ({ text }) => [text] };
 
 async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
@@ -56,25 +48,5 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const root = project.requireRoot();
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const results = await runInLab(parsed, host, root, progressFormatter, (options) => lab.verify({ ...asked, ...options }));
-  const ran = { ...withoutKnowledgeBase(results, knowledgeBase), isCodeUnchanged: await isProductionUnchanged(results) };
-  const verdict = lab.verdictOf(ran, await silencedFailures(ran, parsed, labRun, host.cwd));
-  const recording = knowledgeBase && recordVerifiedFix(ran, verdict, knowledgeBase, parsed);
-  const status = exitStatusByVerdict[verdict.verdict];
-  const isVerbose = parsed.has('verbose');
-  const next = oneLine(nextStep(ran, verdict, { parsed, host, root }, createPathFormatter(host.cwd, root)));
-  const grave = verdict.reasons.filter(({ kind }) => kind !== 'accepted' && kind !== 'note');
-  await labRun.report({
-    root,
-    occurrences: occurrencesOf(ran.after),
-    // A change can be worse without any finding, and must not look like a pass in SARIF or JUnit.
-    problems: status === 0 ? [] : [{ message: verdict.conclusion }, ...grave],
-    statesProblems: true,
-    hasStopped: ran.stopped !== undefined,
-    ran: () => verdict.conclusion,
-    coverage: (shown) => reasonLines(verdict, isVerbose, shown),
-    pretty: (_report, shown, colours) => `${formatVerdict(ran, verdict, isVerbose, shown, colours)}${next}\n`,
-    json: (report, shown) => ({ ...jsonVerify(report, ran, verdict, shown), ...recording }),
-  });
-  if (recording?.notRecorded) host.note(recording.notRecorded);
-  return status === 1 && parsed.value('fail-on') === 'never' ? 0 : status;
+  return reportVerdict(results, parsed, host, labRun, knowledgeBase);
 }

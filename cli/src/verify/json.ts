@@ -20,7 +20,13 @@ export function jsonVerify(
     verdict,
     inconclusive,
     conclusion,
-    reasons: reasons.map(({ kind, message, isAcceptable, place }) => ({ kind, message, isAcceptable, ...jsonPlace(place, shown) })),
+    reasons: reasons.map(({ kind, message, isAcceptable, repeat, place }) => ({
+      kind,
+      message,
+      isAcceptable,
+      repeat,
+      ...jsonPlace(place, shown),
+    })),
     against: { ref, commit, reused: isReused },
     changed: changed.map((file) => shown(file)),
     files: [...new Set(after.checks.flatMap(({ place }) => (place ? shown(place.path) : [])))],
@@ -33,11 +39,12 @@ export function jsonVerify(
   };
 }
 
-function jsonResult({ status, reason, runs, failures }: Check, shown: PathFormatter): object {
+function jsonResult({ status, reason, runs, failedRuns, failures }: Check, shown: PathFormatter): object {
   return {
     status,
     reason,
     runs,
+    failedRuns,
     failures: failures.map((each) => ('scenario' in each ? jsonDrillFailure(each, shown) : jsonRaceFailure(each, shown))),
   };
 }

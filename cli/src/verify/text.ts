@@ -1,4 +1,5 @@
 /** The summary of `netsplit verify`: a row for each check, the reasons, the verdict, and what to do next. */
+import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { formatProjectCommand, type NextStepContext } from '../lab/next-command';
@@ -28,14 +29,18 @@ export function formatVerdict(run: VerifyRun, verdict: Verdict, isVerbose: boole
 }
 
 function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly SummaryRow[] {
-  const former = new Map(before.checks.map(({ id, status }) => [id, status]));
+  const former = new Map(before.checks.map((check) => [check.id, check]));
   const written = after.checks.filter(({ kind }) => kind !== 'default');
-  const isTelling = ({ id, status }: Check) => written.length <= maxRowsInFull || status !== 'passed' || former.get(id) !== 'passed';
+  const isTelling = ({ id, status }: Check) =>
+    written.length <= maxRowsInFull || status !== 'passed' || former.get(id)?.status !== 'passed';
   const listed = isVerbose ? after.checks : written.filter(isTelling);
-  const rows = listed.map(({ id, name, status, runs = 0 }): SummaryRow => {
+  const rows = listed.map((check): SummaryRow => {
+    const { id, name, status, runs = 0 } = check;
+    const old = former.get(id);
     const remarks = [
       (status === 'passed' || status === 'survived') && runs > 1 && `${runs} times`,
-      former.has(id) && `${former.get(id)} at ${ref}`,
+      describeFailureRate(check).trim(),
+      old && `${old.status} at ${ref}${describeFailureRate(old)}`,
     ];
     return { status, name, remark: remarks.filter(Boolean).join('; ') };
   });
@@ -82,7 +87,10 @@ export function nextStep(
     const guards = run.before.checks.flatMap(({ status, place }) => (status === 'failed' && place ? shown(place.path) : []));
     return `${ending.parsed.has('no-tests') ? 'The tests did not run. ' : ''}Keep ${abbreviateList([...new Set(guards)], 3)} with the fix.${writeHint}`;
   }
-  if (reasons[0]?.kind === 'unknown') return 'Remove what made it inconclusive, and run it again.';
+  if (reasons[0]?.kind === 'unknown')
+    return reasons[0].repeat
+      ? `Run it again with \`--repeat ${reasons[0].repeat}\`.`
+      : 'Remove what made it inconclusive, and run it again.';
   if (verdict === 'not-reproduced') return 'If the fix is committed, name a commit that has the bug with `--against`.';
   if (reasons[0]?.isAcceptable) return 'If that loss is meant, add `accept_unavailable "REASON"` to the race or drill.';
   const failed = run.after.checks.find(({ status, name }) => status === 'failed' && reasons[0]?.message.startsWith(name));

@@ -1,4 +1,5 @@
 /** Converts the report of `netsplit verify` into the data for the result page. See docs/lab/verify.md. */
+import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Verification } from '../../webview/messages';
 import { rewordForEditor } from '../../webview/wording';
 import type { Report } from '../lab/cli';
@@ -6,7 +7,7 @@ import type { Report } from '../lab/cli';
 type Version = 'before' | 'after';
 type StatusCounts = Readonly<Record<string, number>>;
 
-interface Check extends Partial<Record<Version, { readonly status: string }>> {
+interface Check extends Partial<Record<Version, { readonly status: string; readonly runs?: number; readonly failedRuns?: number }>> {
   readonly kind: 'race' | 'drill' | 'default';
   readonly name: string;
 }
@@ -38,7 +39,11 @@ export function verificationOf({ verdict, conclusion, reasons, against, checks, 
     })),
     against: against.commit.startsWith(against.ref) ? commit : `${against.ref} (${commit})`,
     checks: [
-      ...checks.filter(({ kind }) => kind !== 'default').map((check) => beforeAfterRow(check.name, (version) => check[version]?.status)),
+      ...checks
+        .filter(({ kind }) => kind !== 'default')
+        .map((check) =>
+          beforeAfterRow(check.name, (version) => check[version] && check[version].status + describeFailureRate(check[version])),
+        ),
       ...(defaults.length > 0
         ? [beforeAfterRow('Default scenarios', (version) => describeStatusCounts(countStatuses(defaults, version)))]
         : []),
