@@ -1,9 +1,6 @@
-# Start a Local Cluster runs this at the first prompt of the user's shell. It writes two messages to the
-# extension's named pipe: the shell's variables, and the compiler's exit status. Each ends with two NUL bytes.
-[ -p "$NETSPLIT_PIPE" ] || exit 1
-exec 3<>"$NETSPLIT_PIPE"
-/usr/bin/env -0 >&3 || printf '\0' >&3
-printf '\0' >&3
+# Start a Local Cluster runs this at the first prompt of the user's shell. After the shell's variables, it writes a
+# second message to the pipe: the compiler's exit status.
+. "${0%/*}/variables.sh"
 
 compile() {
   cd "$NETSPLIT_PROJECT" || return 1

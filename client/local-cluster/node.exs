@@ -1,4 +1,4 @@
-Code.require_file("stores.exs", __DIR__)
+for name <- ~w(cut endpoints stores), do: Code.require_file("#{name}.exs", __DIR__)
 
 defmodule Netsplit.LocalNode do
   @moduledoc """
@@ -7,6 +7,7 @@ defmodule Netsplit.LocalNode do
   """
 
   import Netsplit.LocalNode.Owner, only: [say: 1, tell: 1]
+  alias Netsplit.LocalNode.{Cut, Endpoints}
 
   @discovery_ms 5_000
 
@@ -16,7 +17,9 @@ defmodule Netsplit.LocalNode do
 
     say("#{node()} runs with MIX_ENV=dev and PORT=#{port}. To stop it, close this terminal.")
 
-    serve_endpoints(port)
+    if off = System.get_env("NETSPLIT_CUT_OFF"), do: Cut.rejoin(String.to_atom(off), nodes)
+    apps = applications() ++ Mix.Project.deps_apps()
+    listeners = Endpoints.serve(Enum.uniq(apps), String.to_integer(port))
     # The debug messages of `:ra` would fill several screens at each start and election.
     if Logger.level() == :debug, do: Logger.put_application_level(:ra, :notice)
     # An application may wait for its peers while it boots.
@@ -24,42 +27,17 @@ defmodule Netsplit.LocalNode do
     start_application()
     # Only now, because Mix may restart Logger, which drops filters.
     :ok = :logger.add_primary_filter(__MODULE__, {&drop_retries/2, Enum.map(nodes, &inspect/1)})
+    :ok = :logger.add_primary_filter(Cut, {&Cut.drop_refusals/2, nil})
     :persistent_term.put(__MODULE__, :started)
     if node() == hd(nodes), do: send(__MODULE__, :await)
+
+    for url <- Endpoints.urls(listeners) do
+      say("#{node()} serves #{url}")
+      tell("page #{url}")
+    end
+
     tell("ready")
   end
-
-  # A Phoenix endpoint that ignores PORT stays off, because all nodes would ask for its port.
-  defp serve_endpoints(port) do
-    listeners =
-      for app <- applications(),
-          {endpoint, [{_, _} | _] = settings} <- Application.get_all_env(app),
-          endpoint?(endpoint),
-          {scheme, [{_, _} | _] = listener} when scheme in [:http, :https] <- settings,
-          do: {endpoint, scheme, listener[:port], settings[:server]}
-
-    own = [port, String.to_integer(port), {:system, "PORT"}]
-
-    if length(listeners) == 1 and elem(hd(listeners), 2) in own do
-      Application.put_env(:phoenix, :serve_endpoints, true)
-    else
-      for {endpoint, scheme, used, nil} <- listeners do
-        usual = if is_integer(used), do: used, else: 4000
-
-        reason =
-          if length(listeners) > 1,
-            do: "PORT is one port, and the project has #{length(listeners)} listeners.",
-            else:
-              "its #{scheme} port is #{inspect(used)} on every node. To serve requests, " <>
-                ~s|set it to String.to_integer(System.get_env("PORT", "#{usual}")).|
-
-        say("#{inspect(endpoint)} stays off: #{reason}")
-      end
-    end
-  end
-
-  defp endpoint?(key),
-    do: is_atom(key) and Code.ensure_loaded?(key) and function_exported?(key, :struct_url, 0)
 
   # libcluster repeats this warning for as long as a peer is down. The terminal says so once.
   defp drop_retries(%{msg: {:string, "[libcluster:" <> text}}, names) do
@@ -101,6 +79,7 @@ defmodule Netsplit.LocalNode do
   defp watch(nodes) do
     :ok = :net_kernel.monitor_nodes(true)
     Enum.each(Node.list(), &say("#{&1} joined."))
+    tell_peers()
     loop(nodes, false)
   end
 
@@ -110,18 +89,30 @@ defmodule Netsplit.LocalNode do
     case message do
       {:nodeup, peer} ->
         say("#{peer} joined.")
+        tell_peers()
 
       {:nodedown, peer} ->
         say("#{peer} left. If it has stopped, run Start a Local Cluster to bring it back.")
+        tell_peers()
 
-      :all_started ->
-        if missing(nodes) != [] do
+      {:owner, ["cut", off]} ->
+        Cut.cut(String.to_atom(off), nodes)
+        tell_peers()
+        tell("done")
+
+      {:owner, ["heal" | running]} ->
+        Cut.heal(Enum.map(running, &String.to_atom/1))
+        tell_peers()
+        tell("done")
+
+      {:owner, ["connect"]} ->
+        if missing(nodes) -- Cut.other_side() != [] do
           say("Waiting #{div(@discovery_ms, 1000)} seconds for the nodes to find each other…")
           Process.send_after(self(), :connect, @discovery_ms)
         end
 
       :connect ->
-        Enum.each(missing(nodes), &connect/1)
+        Enum.each(missing(nodes) -- Cut.other_side(), &connect/1)
 
       :connected when not explained? ->
         say("Netsplit connected this node itself. This does not test your discovery.")
@@ -135,6 +126,8 @@ defmodule Netsplit.LocalNode do
 
     loop(nodes, explained? or message == :connected)
   end
+
+  defp tell_peers, do: tell(Enum.join(["peers" | Node.list()], " "))
 
   defp missing(nodes), do: nodes -- [node() | Node.list()]
 

@@ -35,8 +35,9 @@ defmodule Netsplit.LocalNode.Owner do
 
   defp loop(socket) do
     receive do
-      {:tcp, ^socket, "connect\n"} ->
-        if watcher = Process.whereis(Netsplit.LocalNode), do: send(watcher, :all_started)
+      {:tcp, ^socket, line} ->
+        watcher = Process.whereis(Netsplit.LocalNode)
+        if watcher, do: send(watcher, {:owner, String.split(line)})
         loop(socket)
 
       {:tcp_closed, ^socket} ->

@@ -6,11 +6,13 @@ import { createLocalCluster } from './cluster/local-cluster.node';
 import { streamFile } from './diagnosis/file.node';
 import * as extension from './extension';
 import { createLabCli } from './lab/cli.node';
+import { createLabShell } from './lab/shell.node';
 
 export { deactivate } from './extension';
 
 export function activate(context: ExtensionContext): Promise<void> {
-  context.subscriptions.push(registerMcpProvider(context));
+  const shell = createLabShell(context);
+  context.subscriptions.push(registerMcpProvider(context, shell.socket));
   const createClient: extension.CreateClient = (options) => {
     const server = { module: Uri.joinPath(context.extensionUri, 'dist', 'server.js').fsPath, transport: TransportKind.ipc };
     return new LanguageClient(
@@ -20,5 +22,5 @@ export function activate(context: ExtensionContext): Promise<void> {
       options,
     );
   };
-  return extension.activate(context, createClient, streamFile, createLabCli(context), createLocalCluster(context));
+  return extension.activate(context, createClient, streamFile, createLabCli(context, shell), createLocalCluster(context));
 }

@@ -2,6 +2,7 @@
 import { ConfigurationTarget, commands, Disposable, type Event, type Memento, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type ClusterFacts, type ClusterFactsParams, clusterFactsRequest } from '../../core/workspace/protocol';
+import { hasDiscovery } from './cluster/discovery';
 
 const setting = 'netsplit.offerReview';
 const offeredKey = 'netsplit.reviewOffered';
@@ -36,9 +37,4 @@ export function offerReview(state: Memento, client: BaseLanguageClient, onDidLin
     }),
     window.onDidChangeActiveTextEditor(() => hasLinted && consider()),
   );
-}
-
-function hasDiscovery(facts: ClusterFacts): boolean {
-  const found = 'formation' in facts ? facts.formation.deployments.flatMap(({ discovery }) => discovery) : [];
-  return found.some(({ enabled }) => enabled.kind === 'unknown' || enabled.value);
 }

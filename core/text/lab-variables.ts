@@ -6,6 +6,10 @@ export type Variables = Readonly<Record<string, string>>;
 /** The variable in which VS Code passes both settings to its MCP server, as the JSON of `{ race, drill }`. */
 export const mcpVariablesName = 'NETSPLIT_MCP_ENV';
 
+/** The variable with the socket on which VS Code gives its MCP server the environment of the user's shell. */
+export const mcpShellName = 'NETSPLIT_MCP_SHELL';
+export type ShellReply = { readonly variables: Variables } | { readonly error: string };
+
 /** Reads an `env` setting, in which users also write numbers. */
 export const variablesOf = (setting: object | undefined): Variables =>
   Object.fromEntries(Object.entries(setting ?? {}).map(([name, value]) => [name, String(value)]));

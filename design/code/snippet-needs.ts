@@ -75,8 +75,7 @@ export function snippetOffers(
   if (applications.length === 0) return [{ ...snippetNeeds(snippets, document, root), folder: '.' }].filter(hasWork);
   const found = snippetsInDocument(snippets, document);
   const projects = applications.map(({ project }) => project);
-  const pathFrom = (folder: string) =>
-    document.path && '../'.repeat(folder.split('/').filter((part) => part && part !== '.').length) + document.path;
+  const pathFrom = (folder: string) => document.path && pathSeenFrom(folder, document.path);
   const offerOf = (matches: readonly SnippetMatch[], { folder, project }: Application): SnippetOffer => ({
     ...needsOf(matches, snippets, { ...document, path: pathFrom(folder) }, project, projects),
     folder,
@@ -88,6 +87,10 @@ export function snippetOffers(
   if (open.length > 0) return applications.map((one) => offerOf(open, one));
   return settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : [])).slice(0, 1);
 }
+
+/** Both arguments are relative to the project. */
+export const pathSeenFrom = (folder: string, path: string): string =>
+  '../'.repeat(folder.split('/').filter((part) => part && part !== '.').length) + path;
 
 /** `applications` are `project` and its siblings in an umbrella. */
 function needsOf(

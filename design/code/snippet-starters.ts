@@ -1,35 +1,66 @@
 /** The snippets that *Insert a Snippet* offers, and where in a project they go. */
 import { namesOf } from './names';
 import { runtimeConfigOf } from './release-config';
-import { usualPrefixes } from './snippet-completion';
-import { snippetsInDocument } from './snippet-needs';
+import { belongsIn, usualPrefixes } from './snippet-completion';
+import { sampleOf } from './snippet-match';
+import { type Application, pathSeenFrom, type SnippetOffer, snippetOffers, snippetsInDocument } from './snippet-needs';
 import { bodyFor, isConfiguration, isTopology, type Snippet } from './snippets';
 import type { MixProjectReader, ProjectFacts } from './types';
 
-/** The `:ra` cluster and the topologies, the usual ones first. */
+/** The usual ones, the other topologies, and the other snippets for `:ra`. */
 export function starterSnippets(snippets: readonly Snippet[]): readonly Snippet[] {
   const usual = usualPrefixes.flatMap((prefix) => snippets.filter((one) => one.prefix === prefix));
-  return [...new Set([...usual, ...snippets.filter(isTopology)])];
+  return [...new Set([...usual, ...snippets.filter(isTopology), ...snippets.filter(({ prefix }) => prefix.startsWith('ra-'))])];
 }
 
-/** A file of the project, with the snippet text to append to it, or else the line on which it has the snippet already. */
-export type StarterPlace = { readonly path: string } & ({ readonly body: string } | { readonly line: number });
+/** Whether the snippet has only functions, so that the user must choose their module. */
+export const needsModule = (snippet: Snippet): boolean => !isConfiguration(snippet) && !snippet.body[0]?.startsWith('defmodule');
 
-/** A topology goes at the end of the runtime configuration. The cluster gets a file of its own. */
+/** A file of the project, and its whole text with the snippet. */
+export interface StarterFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** The files that are not named after their snippet's prefix. */
+const fileNames: Readonly<Record<string, string>> = {
+  'ra-cluster': 'raft',
+  'ra-group': 'store',
+  'ra-raft': 'store',
+  'ra-stock-test': 'stock',
+};
+
+/** Settings go at the end of the runtime configuration, and a module gets a file of its own. Returns a line if the snippet is there already. */
 export async function placeOfStarter(
   snippet: Snippet,
   snippets: readonly Snippet[],
   project: ProjectFacts,
   read: MixProjectReader['read'],
-): Promise<StarterPlace> {
+): Promise<StarterFile | { readonly path: string; readonly line: number }> {
   const isSetting = isConfiguration(snippet);
   for (let number = 1; ; number++) {
-    const path = isSetting ? runtimeConfigOf(project) : `lib/${namesOf(project).app}/raft${number > 1 ? number : ''}.ex`;
+    const name = `${namesOf(project).app}/${fileNames[snippet.prefix] ?? snippet.prefix.replace('ra-', '')}${number > 1 ? number : ''}`;
+    const ownFile = belongsIn(snippet, `lib/${name}.ex`) ? `lib/${name}.ex` : `test/${name}_test.exs`;
+    const path = isSetting ? runtimeConfigOf(project) : ownFile;
     const text = (await read(path)) ?? '';
     const present = snippetsInDocument(snippets, { path: undefined, text }).find((match) => match.snippet === snippet);
     if (present) return { path, line: present.line };
-    const body = `${bodyFor(snippet, { project, path })}\n`;
-    if (text.trim() === '') return { path, body: isSetting ? `import Config\n\n${body}` : body };
-    if (isSetting) return { path, body: (text.endsWith('\n') ? '\n' : '\n\n') + body };
+    const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path })] })}\n`;
+    if (text.trim() === '') return { path, text: isSetting ? `import Config\n\n${code}` : code };
+    if (isSetting) return { path, text: text + (text.endsWith('\n') ? '\n' : '\n\n') + code };
   }
+}
+
+/** The offers for a file that is not written yet. Each writes that file too, so that one preview has the whole change. */
+export function starterOffers(
+  snippets: readonly Snippet[],
+  file: StarterFile,
+  project: ProjectFacts,
+  applications: readonly Application[],
+): readonly SnippetOffer[] {
+  const offers = snippetOffers(snippets, file, project, applications);
+  return (offers.length > 0 ? offers : [{ folder: '.', matches: [], files: [], notes: [] }]).map((offer) => {
+    const own = { path: pathSeenFrom(offer.folder, file.path), text: file.text, what: 'Has the snippet.', edit: true } as const;
+    return offer.files.some(({ path }) => path === own.path) ? offer : { ...offer, files: [own, ...offer.files] };
+  });
 }

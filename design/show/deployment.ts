@@ -15,6 +15,8 @@ export interface ChecklistItem {
   readonly examples?: readonly Example[] | undefined;
   /** Set if the terminal shows only the line. */
   readonly isFolded?: boolean;
+  /** Set if a preview may fold it away. Any other item may stop the boot, or lose data or the majority. */
+  readonly canWait?: boolean;
 }
 
 export type Checklist = readonly { readonly title: string; readonly items: readonly ChecklistItem[] }[];
@@ -28,11 +30,16 @@ function itemOf({ status, need, requirement, place, action, reason, advice = '',
   return { line: action, details: parts.filter(Boolean).join(' '), examples, isFolded: !need };
 }
 
+/** Nodes that do not connect show that at the first deploy. The other requirements fail later, and with data. */
+const aboutConnecting: readonly RequirementResult['id'][] = ['nodes-connect', 'shared-cookie'];
+
 /** `inEditor` selects the editor's command for the probe. */
 export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
   const { requirements = [], caution, probe, probeFault, unusedPaths = [] } = code;
   const results = (status: RequirementResult['status'], need?: RequirementResult['need']) =>
-    requirements.filter((one) => one.status === status && one.need === need && !one.cause).map(itemOf);
+    requirements
+      .filter((one) => one.status === status && one.need === need && !one.cause)
+      .map((one) => ({ ...itemOf(one), canWait: status === 'met' || (status === 'unknown' && aboutConnecting.includes(one.id)) }));
   const lines = (...texts: readonly (string | false | undefined)[]) => texts.flatMap((line) => (line ? { line } : []));
   const unused = joinWithAnd(unusedPaths.slice(0, 3).map((path) => backtickedName(path)));
   const probing = inEditor
@@ -58,7 +65,9 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
     { title: 'Met by the generated files', items: results('met') },
     {
       title: 'Once it runs',
-      items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.${probeFault ? ` ${probeFault}` : ''}`),
+      items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.${probeFault ? ` ${probeFault}` : ''}`).map(
+        (item) => ({ ...item, canWait: true }),
+      ),
     },
   ].filter(({ items }) => items.length > 0);
 }

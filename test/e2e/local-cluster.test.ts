@@ -1,13 +1,14 @@
-/** From `mix new --sup` to a Raft cluster that survives the loss of a node, without a shell command. */
+/** From `mix new --sup` to a Raft cluster that survives a cut and the loss of a node, without a shell command. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../support/free-port';
 import { raEnv } from '../support/ra';
+import { dialog } from './testing-view';
 import { folder, setFolderSettings, story, workbench } from './window';
 
 /** The home of a new user, which has no cookie yet. */
@@ -20,6 +21,10 @@ const terminalEnv = {
 
 /** Only direnv selects the Elixir that can load `:ra`. */
 const envrc = `export PATH="${home}:${raEnv.PATH}" ERL_LIBS="${raEnv.ERL_LIBS}" SHOP_KEY='two\nlines=$HOME'\n`;
+
+const bashrc = 'eval "$(direnv hook bash)"\n';
+/** Only the first shell asks. */
+const question = '[ -e ~/answer ] || { read -r -p "Load .env? " answer; echo "$answer" > ~/answer; }\n';
 
 const productionOnly = `import Config
 config :shop, key: System.fetch_env!("SHOP_KEY")
@@ -36,7 +41,6 @@ const step = story('local cluster', {
     // The text is then in the page.
     'terminal.integrated.gpuAcceleration': 'off',
     'terminal.integrated.confirmOnKill': 'never',
-    'terminal.integrated.defaultProfile.linux': 'bash',
     'terminal.integrated.env.linux': terminalEnv,
   },
   viewport: { width: 1400, height: 1000 },
@@ -48,7 +52,7 @@ const step = story('local cluster', {
     writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
     const packages = JSON.stringify(path.resolve('test/e2e/mix/local_packages.exs'));
     writeFileSync(path.join(home, 'mix'), `#!/usr/bin/env elixir\nCode.require_file(${packages})\nMix.CLI.main()\n`, { mode: 0o755 });
-    writeFileSync(path.join(home, '.bashrc'), 'eval "$(direnv hook bash)"\n');
+    writeFileSync(path.join(home, '.bashrc'), question + bashrc);
     writeFileSync(path.join(folder, '.envrc'), envrc);
     execFileSync('direnv', ['allow'], { cwd: folder, env: { ...process.env, ...terminalEnv } });
     // Other tests use the same node names. VS Code inherits this variable.
@@ -82,6 +86,19 @@ async function close(name: string): Promise<void> {
   await shows(name);
   await workbench.run('Terminal: Kill the Active Terminal Instance');
   await tab(name).waitFor({ state: 'hidden' });
+}
+
+const status = (text: string) => workbench.page.locator('.statusbar-item', { hasText: `Cluster: ${text}` });
+
+async function choose(state: string, ...choices: string[]): Promise<void> {
+  await status(state).click();
+  for (const choice of choices) await workbench.pick(choice);
+}
+
+async function previewSnippet(prefix: string): Promise<void> {
+  await workbench.run('Netsplit: Insert a Snippet');
+  await workbench.page.getByPlaceholder('Choose a snippet').waitFor();
+  await workbench.pick(prefix);
 }
 
 /** A listener on all addresses would also accept at 127.0.0.2. */
@@ -124,10 +141,21 @@ async function reload(): Promise<void> {
   await workbench.status.waitFor();
 }
 
-/** A read times out until the remaining nodes have a leader. */
-const readColour = '{:read, Enum.find(Stream.repeatedly(fn -> Shop.Raft.get(:colour) end), &match?({:ok, _}, &1))}';
+/** A call times out until the remaining nodes have a leader. */
+const untilOk = (call: string) => `Enum.find(Stream.repeatedly(fn -> ${call} end), &match?({:ok, _}, &1))`;
+const readColour = (tag = 'read') => `{:${tag}, ${untilOk('Shop.Raft.get(:colour)')}}`;
 
-step('with direnv in bash, the nodes get its Elixir and variables, and are connected although only production has discovery', async () => {
+step('Discard leaves nothing of a snippet from the palette', async () => {
+  await workbench.open('shop.ex');
+  await workbench.status.waitFor();
+  await previewSnippet('libcluster-topology');
+  await workbench.preview.locator('ins', { hasText: 'CLUSTER_DNS' }).first().waitFor();
+  await workbench.endPreview('Discard');
+  assert.equal(existsSync(path.join(folder, 'config')), false);
+  assert.equal(await workbench.page.locator('.tab', { hasText: 'runtime.exs' }).count(), 0);
+});
+
+step('a question of bash is left to the user, and the nodes get direnv’s Elixir and variables, and connect without discovery', async () => {
   const children = '[{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies, []), []]}';
   const restores = [
     change('mix.exs', /defp deps do\s+\[/, '$&{:libcluster, "~> 3.5"}'),
@@ -135,13 +163,20 @@ step('with direnv in bash, the nodes get its Elixir and variables, and are conne
   ];
   mkdirSync(path.join(folder, 'config'));
   writeFileSync(path.join(folder, 'config/runtime.exs'), productionOnly);
-  await workbench.open('shop.ex');
-  await workbench.status.waitFor();
   await start();
+  await workbench.messages().filter({ hasText: 'If its terminal asks a question' }).waitFor();
+  await workbench.page.locator('.xterm-rows:visible', { hasText: 'Load .env?' }).click({ force: true });
+  await workbench.page.keyboard.type('no\n');
   await tab('c').waitFor();
+  assert.equal(readFileSync(path.join(home, 'answer'), 'utf8'), 'no\n');
+  await workbench.run('Notifications: Clear All Notifications');
   await screenOf('a').waitFor();
   for (const name of ['a', 'b', 'c']) await shows(name, 'This does not test your discovery.');
-  await enter('a', '{length(Node.list()), Application.get_env(:shop, :key)}', '{2, "two\\nlines=$HOME"}');
+  await enter(
+    'a',
+    '{length(Node.list()), Application.get_env(:shop, :key), System.get_env("CLUSTER_SIZE")}',
+    '{2, "two\\nlines=$HOME", "3"}',
+  );
   for (const restore of restores) restore();
   rmSync(path.join(folder, 'config'), { recursive: true });
 });
@@ -155,9 +190,7 @@ step('ra-cluster opens its preview at once, and Apply offers a cluster, whose no
   const busy = createServer().listen(4002, '127.0.0.1');
   await once(busy, 'listening').catch(() => undefined);
   try {
-    await workbench.run('Netsplit: Insert a Snippet');
-    await workbench.page.getByPlaceholder('Choose a snippet').waitFor();
-    await workbench.pick('ra-cluster');
+    await previewSnippet('ra-cluster');
     await workbench.endPreview('Apply');
     await workbench.messages().getByRole('button', { name: 'Start a Local Cluster' }).click();
     await workbench.messages().filter({ hasText: 'development configuration' }).waitFor();
@@ -176,12 +209,27 @@ step('ra-cluster opens its preview at once, and Apply offers a cluster, whose no
     assert.deepEqual([await accepts('127.0.0.1', port), await accepts('127.0.0.2', port)], [true, false]);
 });
 
-step('a value is read after the terminal of the node that wrote it is closed', async () => {
+step('a write fails on the node that is cut off and succeeds on the others, and all read it after the heal', async () => {
   await enter('a', '{:ok, members, []} = Shop.Raft.form(); {:formed, length(members)}', '{:formed, 3}');
-  await enter('a', 'Shop.Raft.command("1", {:put, :colour, :green})', '{:ok, :ok}');
+  await choose('connected', 'Cut Off a Node', 'a@127.0.0.1');
+  await status('cut a | b c').waitFor();
+  await enter('a', '{:minority, elem(Shop.Raft.command("1", {:put, :size, :large}), 0)}', '{:minority, :unknown}');
+  await enter('b', `{:majority, ${untilOk('Shop.Raft.command("2", {:put, :colour, :green})')}}`, '{:majority, {:ok, :ok}}');
+  await workbench.picture('local cluster cut');
+  await choose('cut a | b c', 'Heal');
+  await status('connected').waitFor();
+  for (const name of ['a', 'b', 'c']) {
+    await enter(name, readColour('healed'), '{:healed, {:ok, :green}}');
+    const text = await screenOf(name).innerText();
+    assert.deepEqual(text.match(/Cut:|Healed:|Invalid challenge|unable to connect|left\./g), ['Cut:', 'Healed:'], text);
+  }
+});
+
+step('the value is read after the terminal of a node is closed', async () => {
   await close('a');
+  await status('a down').waitFor();
   await shows('b', 'a@127.0.0.1 left.');
-  await enter('b', readColour, '{:read, {:ok, :green}}');
+  await enter('b', readColour(), '{:read, {:ok, :green}}');
 });
 
 step('a name in use stops it', async () => {
@@ -209,7 +257,7 @@ step('the command then starts only the missing node, with its data', async () =>
   const before = portsOfNodes();
   await start();
   await enter('a', '{:kept, Keyword.keys(:ra_directory.list_registered(:default))}', '{:kept, [:my_cluster]}');
-  await enter('a', readColour, '{:read, {:ok, :green}}');
+  await enter('a', readColour(), '{:read, {:ok, :green}}');
   assert.doesNotMatch(await screenOf('a').innerText(), /not formed/);
   const { a, ...others } = portsOfNodes();
   assert.deepEqual(others, before);
@@ -233,12 +281,23 @@ step('when all nodes run, it offers to restart them, and the value survives that
   await workbench.messages().getByRole('button', { name: 'Restart All' }).click();
   await until(() => Object.entries(portsOfNodes()).filter(([name, port]) => port !== before[name]).length === 3);
   await workbench.messages().filter({ hasText: 'Starting' }).waitFor({ state: 'hidden' });
-  await enter('c', readColour, '{:read, {:ok, :green}}');
+  await enter('c', readColour(), '{:read, {:ok, :green}}');
 });
 
 step('closing the terminals leaves no node and no epmd', async () => {
   await workbench.run('Terminal: Kill All Terminals');
   await until(async () => !(await epmdRuns()));
+  await status('').waitFor({ state: 'hidden' });
+});
+
+step('a drill gets the variables of direnv too', async () => {
+  const seen = path.join(home, 'seen');
+  const restore = change('mix.exs', /^/, `File.write!("${seen}", System.get_env("SHOP_KEY", "")); raise "enough"\n`);
+  await workbench.runInLab('Drill for Split Brain and Lost Writes');
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await message('The drills could not run');
+  assert.equal(readFileSync(seen, 'utf8'), 'two\nlines=$HOME');
+  restore();
 });
 
 step('it asks before saving if tasks do, and a second attempt keeps the terminal of a failed one', async () => {

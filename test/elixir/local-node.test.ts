@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readdirSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
+import { Cluster } from '../../client/src/cluster/cluster.node';
 import { createOwner } from '../../client/src/cluster/owner.node';
 import { findStartedNode, killStartedNode, markOf } from '../../client/src/cluster/started-nodes.node';
 import { codeForOption } from '../../design/code/code';
@@ -34,7 +36,7 @@ function newProject(t: TestContext): string {
 }
 
 /** Starts an epmd of the test's own, and returns a function that starts a node. */
-async function nodesOf(cwd: string, PATH = process.env.PATH) {
+async function nodesOf(cwd: string, PATH = process.env.PATH, cluster = new Cluster()) {
   const env = {
     ...process.env,
     ...quickCompiling,
@@ -54,7 +56,7 @@ async function nodesOf(cwd: string, PATH = process.env.PATH) {
     const mix = ['-S', 'mix', 'run', '--no-compile', '--no-start', `${scripts}/node.exs`];
     const iex = spawn('iex', ['--name', `${name}@127.0.0.1`, '-r', `${scripts}/owner.exs`, ...mix], {
       cwd,
-      env: { ...env, PORT, NETSPLIT_OWNER: owner.address },
+      env: { ...env, PORT, ...cluster.add(name, owner) },
     });
     const ended = once(iex, 'close');
     let output = '';
@@ -74,23 +76,42 @@ async function nodesOf(cwd: string, PATH = process.env.PATH) {
   };
 }
 
-const endpoint = {
-  'config/runtime.exs': 'import Config\nconfig :shop, ShopWeb.Endpoint, http: [port: 4001]\nconfig :shop, Shop.Client, http: [port: 80]\n',
-  'lib/endpoint.ex': 'defmodule ShopWeb.Endpoint do\n  def struct_url, do: %URI{}\nend\n',
-};
-const askServes = '{:serves, Application.get_env(:phoenix, :serve_endpoints)}';
+/** Only what the node reads of Phoenix endpoints. `Shop.Web` has node a's PORT, and `busy` is the next port that it tries. */
+const endpoints = (busy: number) => ({
+  'config/runtime.exs': `import Config
+config :shop, Shop.Admin, http: [:inet6, port: 4000, ip: {127, 0, 0, 2}], https: [port: 4443], url: [port: 4443], check_origin: ["//localhost:4000", "//x:1"]
+config :shop, Shop.Off, http: [port: 1], server: false
+config :shop, Shop.Web, http: [port: ${busy - 100}], url: [port: 443]
+config :shop, Shop.Client, http: [port: 80]
+`,
+  'lib/endpoints.ex': 'for name <- [Shop.Admin, Shop.Off, Shop.Web], do: defmodule(name, do: def(struct_url, do: %URI{}))\n',
+});
 const warn = (node: string) => `Logger.warning(~s([libcluster:shop] unable to connect to :"#{"${node}"}"))`;
 
-test('nodes without discovery are connected, only an endpoint on PORT is served, and a node halts with its owner', async (t) => {
+test('nodes without discovery are connected, endpoints get free ports, and a node halts with its owner', async (t) => {
   const cwd = newProject(t);
-  write(cwd, endpoint);
+  const busy = createServer().listen(0, '127.0.0.2');
+  await once(busy, 'listening');
+  t.after(() => busy.close());
+  const { port } = busy.address() as AddressInfo;
+  write(cwd, endpoints(port));
   const start = await nodesOf(cwd);
-  const [a, b] = [await start('a'), await start('b', '4002')];
+  const [a, b] = [await start('a', `${port - 100}`), await start('b')];
   for (const node of [a, b]) assert.deepEqual(await node.owner.boot, { isReady: true });
-  for (const node of [a, b]) node.owner.connect();
-  for (const node of [a, b]) node.enter(askServes);
-  assert.doesNotMatch(await a.shows('{:serves, true}'), /stays off/);
-  assert.match(await b.shows('{:serves, nil}'), /ShopWeb\.Endpoint stays off: its http port is 4001 on every node/);
+  for (const node of [a, b]) node.owner.send('connect');
+  a.enter(
+    'IO.puts(inspect(Enum.sort(Application.get_all_env(:shop)), width: :infinity)); {:serves, Application.get_env(:phoenix, :serve_endpoints)}',
+  );
+  const settings = await a.shows('{:serves, true}');
+  const [http = 0, https = 0] = [/:inet6, \{:port, (\d+)/, /https: \[port: (\d+)/].map((pattern) => Number(pattern.exec(settings)?.[1]));
+  assert.ok(http > port && https >= port + 100, settings);
+  for (const part of [
+    `{:ip, {127, 0, 0, 2}}], https: [port: ${https}], url: [port: ${https}], check_origin: ["//localhost:${http}", "//x:1"]]`,
+    'Shop.Client, [http: [port: 80]]',
+    'Shop.Off, [http: [port: 1], server: false]',
+    `Shop.Web, [http: [port: ${port - 100}], url: [port: 443]]`,
+  ])
+    assert.ok(settings.includes(part), `No ${part} in ${settings}`);
 
   a.enter(`require Logger; ${warn('c@127.0.0.1')}; ${warn('other@127.0.0.1')}`);
   assert.doesNotMatch(await a.shows('unable to connect to :"other@127.0.0.1"'), /unable to connect to :"c@/);
@@ -99,6 +120,58 @@ test('nodes without discovery are connected, only an endpoint on PORT is served,
   for (const node of [a, b]) assert.equal((await node.shows('does not test your discovery')).match(/Netsplit connected/g)?.length, 1);
   a.owner.close();
   assert.equal((await a.ended)[0], 0);
+});
+
+/** An application that sets its own cookie, and keeps dialling all nodes. */
+const dialling = `Node.set_cookie(:of_the_user)
+nodes = Enum.map(String.split(System.fetch_env!("CLUSTER_NODES"), ","), &String.to_atom/1)
+spawn(fn -> for _ <- Stream.interval(50), do: Enum.each(nodes, &Node.connect/1) end)
+Supervisor.start_link(children, opts)`;
+
+test('a cut holds against discovery and a restart, never parts the majority, and is said once', async (t) => {
+  const cwd = newProject(t);
+  write(cwd, {
+    'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', dialling),
+  });
+  const cluster = new Cluster();
+  const start = await nodesOf(cwd, process.env.PATH, cluster);
+  const peers = () => names.map((name) => cluster.nodes.get(name)?.peers.length).join();
+  async function until(isTrue: () => boolean): Promise<void> {
+    const signal = AbortSignal.timeout(120_000);
+    while (!isTrue()) await once(cluster, 'change', { signal });
+  }
+  const nodes = await Promise.all(names.map((name) => start(name)));
+  await Promise.all(nodes.map(({ owner }) => owner.boot));
+  await until(() => cluster.canCut);
+  for (const node of nodes) node.enter('{:mark, :global.sync()}');
+  const marks = await Promise.all(nodes.map((node) => node.shows('{:mark, :ok}')));
+
+  const rounds = 6;
+  for (let round = 0; round < rounds; round++) {
+    const off = round % 3;
+    await cluster.cut(names[off] ?? '');
+    nodes[off]?.enter(`{:dialled, ${round}, Enum.map(~w(a b c), &Node.connect(:"#{&1}@127.0.0.1")) -- [true]}`);
+    await nodes[off]?.shows(`{:dialled, ${round}, [false, false]}`);
+    assert.equal(peers(), names.map((_name, index) => (index === off ? 0 : 1)).join());
+    await cluster.heal();
+    assert.equal(peers(), '2,2,2');
+  }
+  for (const [index, node] of nodes.entries()) {
+    node.enter('{:end, :global.register_name(node(), self()), Node.get_cookie(), Enum.map(Node.list(), &:erlang.get_cookie/1)}');
+    const said = (await node.shows('{:end, :yes, :of_the_user, [:of_the_user, :of_the_user]}')).slice(marks[index]?.length);
+    assert.deepEqual(said.match(/(?<=\[netsplit\] )\S+/g), Array(rounds).fill(['Cut:', 'Healed:']).flat());
+    assert.doesNotMatch(said, /Invalid challenge/);
+  }
+
+  await cluster.cut('a');
+  await nodes[1]?.stop();
+  await until(() => cluster.down.join() === 'b');
+  const b = await start('b');
+  await b.shows('The cut still holds: a@127.0.0.1 | b@127.0.0.1 c@127.0.0.1');
+  await b.owner.boot;
+  await until(() => peers() === '0,1,1');
+  await cluster.heal();
+  assert.equal(peers(), '2,2,2');
 });
 
 test('a boot that fails on a fixed port, or on Node.start, names that cause', async (t) => {
@@ -121,7 +194,7 @@ test('an application that waits for its peer at boot is connected', async (t) =>
   const start = await nodesOf(cwd);
   const nodes = [await start('a'), await start('b')];
   for (const node of nodes) await node.shows('waiting');
-  for (const node of nodes) node.owner.connect();
+  for (const node of nodes) node.owner.send('connect');
   for (const node of nodes) assert.deepEqual(await node.owner.boot, { isReady: true });
 });
 

@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { hasDiscovery } from '../../client/src/cluster/discovery';
 import type { ChangeOutlook, ReleaseSetup } from '../../core/libraries/release-setup';
 import { type ClusterFacts, clusterFactsRequest, outlookRequest, releaseSetupRequest } from '../../core/workspace/protocol';
+import { write } from '../cli/netsplit';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
@@ -40,6 +42,30 @@ end
   );
   assert.deepEqual([...new Set(facts.evidence.findings.map((finding) => finding.path))], ['lib/inventory/leader.ex']);
   assert.deepEqual(await ask(uriOf(top, 'app.log')), { none: 'noProject' });
+});
+
+test('the review is offered for a DNSCluster only if a file gives it a query', async (t) => {
+  const top = temporaryFolder(t);
+  const flyFiles = { unused: 'app = "shop"\n', used: 'app = "shop"\n[env]\nDNS_CLUSTER_QUERY = "shop.internal"\n' };
+  for (const [name, fly] of Object.entries(flyFiles))
+    write(path.join(top, name), {
+      'fly.toml': fly,
+      'mix.exs':
+        'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:dns_cluster, "~> 0.2"}]]\nend\n',
+      'config/runtime.exs': 'import Config\nconfig :shop, :dns_cluster_query, System.get_env("DNS_CLUSTER_QUERY")\n',
+      'lib/shop/application.ex': `defmodule Shop.Application do
+  use Application
+  def start(_type, _args) do
+    Supervisor.start_link([{DNSCluster, query: Application.get_env(:shop, :dns_cluster_query) || :ignore}], strategy: :one_for_one)
+  end
+end
+`,
+    });
+  const { connection } = await startEditor(t, inMemory, { folders: [uriOf(top)] });
+  for (const name of Object.keys(flyFiles)) {
+    const facts = (await connection.sendRequest(clusterFactsRequest, { uri: uriOf(top, `${name}/mix.exs`), rules: [] })) as ClusterFacts;
+    assert.equal(hasDiscovery(facts), name === 'used', name);
+  }
 });
 
 test('the wizard gets the deployment of a folder, and the findings that a change would add', async (t) => {

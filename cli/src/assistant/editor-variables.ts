@@ -1,13 +1,27 @@
-/** Chooses the environment variables of a run from VS Code's settings, as the editor does for its own runs. */
+/** Chooses the environment variables of a run from the user's shell and VS Code's settings, as the editor does for its own runs. */
+import { connect } from 'node:net';
 import path from 'node:path';
+import { json } from 'node:stream/consumers';
 import * as z from 'zod/v4';
-import { mcpVariablesName, type Variables, verifyVariables } from '../../../core/text/lab-variables';
+import { mcpShellName, mcpVariablesName, type ShellReply, type Variables, verifyVariables } from '../../../core/text/lab-variables';
 import { Failure } from '../failure';
 import type { LabTool, ToolRequest } from './arguments';
 import { filesBelow } from './project-files';
 
 const variablesSchema = z.record(z.string(), z.string()).default({});
 const settingsSchema = z.strictObject({ race: variablesSchema, drill: variablesSchema });
+
+/** Asks VS Code for the environment of the user's shell in `directory`. In other clients, it is the server's own. */
+export async function shellEnvironment(directory: string, signal: AbortSignal): Promise<NodeJS.ProcessEnv> {
+  const address = process.env[mcpShellName];
+  if (!address) return process.env;
+  const socket = connect({ path: address, signal });
+  socket.write(`${JSON.stringify(directory)}\n`);
+  const gone = { error: 'VS Code did not send the variables of the user’s shell. Ask the user to restart this server.' };
+  const reply = (await json(socket).catch(() => gone)) as ShellReply;
+  if ('error' in reply) throw new Failure(reply.error);
+  return reply.variables;
+}
 
 /** `named` are the absolute paths of the request's `files`. */
 export function editorVariables(tool: LabTool, request: ToolRequest<LabTool>, directory: string, named: readonly string[]): Variables {

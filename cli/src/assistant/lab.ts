@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { mcpVariablesName } from '../../../core/text/lab-variables';
 import { Failure } from '../failure';
 import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
-import { editorVariables } from './editor-variables';
+import { editorVariables, shellEnvironment } from './editor-variables';
 import { openProject } from './project';
 import { rewordForTool, rewordReportAdvice } from './wording';
 
@@ -70,13 +70,14 @@ export async function runLab<Json>(
   const args = [tool, ...toCommandLineFlags(settings), '--format=events', '--', ...files];
   const reword = (message: string) => rewordForTool(message, tool, request);
   const variables = editorVariables(tool, request, directory, namedFiles(request, directory));
+  const shell = await shellEnvironment(directory, signal);
   signal.throwIfAborted();
 
   // Spawn this same bundle: it includes the command, and the extension ships no separate CLI. The child stops when the IPC channel closes,
   // even if this process is killed.
   const child = spawn(process.execPath, [__filename, ...args], {
     cwd: directory,
-    env: { ...process.env, ...variables, [mcpVariablesName]: undefined, ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE },
+    env: { ...shell, ...variables, [mcpVariablesName]: undefined, ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });
   const stop = () => child.kill('SIGTERM');

@@ -1,6 +1,6 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
-import { mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
+import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
 
 const allowRunSetting = 'netsplit.mcp.allowRun';
 const followedSettings = [allowRunSetting, 'netsplit.lab.offline', 'netsplit.race.env', 'netsplit.drill.env'];
@@ -22,7 +22,7 @@ function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly
   };
 }
 
-export function registerMcpProvider({ extension, extensionUri }: ExtensionContext): Disposable {
+export function registerMcpProvider({ extension, extensionUri }: ExtensionContext, shellSocket: () => Promise<string>): Disposable {
   // Other editors that run VS Code extensions may lack this API.
   if (typeof lm?.registerMcpServerDefinitionProvider !== 'function') return new Disposable(() => undefined);
   const server = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
@@ -43,6 +43,11 @@ export function registerMcpProvider({ extension, extensionUri }: ExtensionContex
         const env = { ...variables, ELECTRON_RUN_AS_NODE: '1' };
         return new McpStdioServerDefinition(label, process.execPath, [server, 'mcp', ...flags, uri.fsPath], env, version);
       });
+    },
+    // VS Code starts the server for any chat, so the shell is read only later, when the user has approved a run.
+    async resolveMcpServerDefinition(definition: McpStdioServerDefinition) {
+      if (mayAssistantsRun() && process.platform !== 'win32') definition.env = { ...definition.env, [mcpShellName]: await shellSocket() };
+      return definition;
     },
   });
 }

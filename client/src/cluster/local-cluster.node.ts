@@ -12,19 +12,20 @@ import {
   window,
   workspace,
 } from 'vscode';
+import type { Variables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { excludedFoldersGlob, projectsAmong } from '../lab/projects';
 import { pathWithin } from '../workspace/folders';
-import { compile, type Variables } from './compile.node';
+import { Cluster, names, nodeOf } from './cluster.node';
+import { compile } from './compile.node';
 import { OwnEpmd } from './epmd.node';
 import { createOwner, type Owner } from './owner.node';
 import { epmdPort, isPortFree, registeredNames } from './ports.node';
+import { scriptsOf } from './shell.node';
 import { findStartedNode, killStartedNode, markOf } from './started-nodes.node';
+import { showClusterStatus } from './status.node';
 import { closing, firstOf } from './terminals';
 
-/** The names in the comments of generated code, so that nodes which are started by hand have the same data. */
-const names = ['a', 'b', 'c'];
-const nodeOf = (name: string): string => `${name}@127.0.0.1`;
 const firstPort = 4001;
 
 const vmStartMs = 60_000;
@@ -40,10 +41,14 @@ const terminalOf = (root: Uri, name: string): Terminal | undefined =>
   nodeTerminals().find((one) => envOf(one)?.NETSPLIT_LOCAL_NODE === `${name} ${root}`);
 
 /** Returns the command, which takes a folder of the project. */
-export function createLocalCluster({ extensionUri }: ExtensionContext): (folder: unknown) => Promise<void> {
-  const scripts = Uri.joinPath(extensionUri, 'client', 'local-cluster').fsPath;
+export function createLocalCluster({ extensionUri, subscriptions }: ExtensionContext): (folder: unknown) => Promise<void> {
+  const scripts = scriptsOf(extensionUri);
   const epmd = new OwnEpmd();
+  const cluster = new Cluster();
   let isStarting = false;
+  /** The project of the latest start. */
+  let project: Uri | undefined;
+  subscriptions.push(showClusterStatus(cluster, () => project && startAndReport(project)));
   const stopIdleEpmd = (): Promise<void> => epmd.stopWhile(() => !isStarting && nodeTerminals().length === 0);
 
   /** Asks before it stops any node. */
@@ -74,12 +79,19 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
       const missing = names.filter((name) => replaced.includes(name) || !running.includes(name));
       const title = `Starting ${missing.length === 1 ? 'node' : 'nodes'} ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
       await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (_progress, token) => {
-        const variables = await compile(root, path.join(scripts, 'compile.sh'), token);
-        await stop(root, replaced);
-        epmd.isOurs ||= (await registeredNames()) === undefined;
-        const owners: Owner[] = [];
-        for (const name of missing) owners.push(await startNode(root, name, variables, token));
-        for (const owner of owners) owner.connect();
+        const variables = await compile(root, scripts, token);
+        await cluster.inTurn(async () => {
+          if (cluster.cutOff && missing.length === names.length) {
+            cluster.cutOff = undefined;
+            void window.showInformationMessage('The restart ends the cut.');
+          }
+          await stop(root, replaced);
+          project = root;
+          epmd.isOurs ||= (await registeredNames()) === undefined;
+          const owners: Owner[] = [];
+          for (const name of missing) owners.push(await startNode(root, name, variables, token));
+          for (const owner of owners) owner.send('connect');
+        });
         terminalOf(root, missing[0] ?? 'a')?.show();
       });
     } finally {
@@ -107,7 +119,8 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
     terminalOf(root, name)?.dispose();
     const port = await portFor(name);
     const owner = await createOwner();
-    const terminal = openTerminal(root, name, scripts, epmd.isOurs, { ...variables, NETSPLIT_OWNER: owner.address, PORT: String(port) });
+    const own = { ...cluster.add(name, owner), PORT: String(port) };
+    const terminal = openTerminal(root, name, scripts, epmd.isOurs, { ...variables, ...own });
     const closed = closing(terminal);
     void closed.then(owner.close).then(stopIdleEpmd);
     void owner.binFolder.then((folder) => epmd.stopWithExtension(folder));
@@ -133,13 +146,17 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
     return owner;
   }
 
-  return async (folder) => {
-    const root = await chooseProject(folder);
-    if (!root || isStarting) return;
-    // Not awaited, because a question may stay unanswered.
+  /** Does not wait, because a question may stay unanswered. */
+  function startAndReport(root: Uri): void {
+    if (isStarting) return;
     start(root).catch((error: Error) => {
       if (!(error instanceof CancellationError)) void window.showErrorMessage(error.message);
     });
+  }
+
+  return async (folder) => {
+    const root = await chooseProject(folder);
+    if (root) startAndReport(root);
   };
 }
 
@@ -179,6 +196,7 @@ function openTerminal(root: Uri, name: string, scripts: string, ownsEpmd: boolea
     shellPath: '/bin/sh',
     shellArgs: ['-c', keepOpen, 'sh', ...iex, ...owner, ...mix],
     env: {
+      CLUSTER_SIZE: String(names.length),
       ...variables,
       CLUSTER_NODES: names.map(nodeOf).join(','),
       ERL_EPMD_ADDRESS: '127.0.0.1',

@@ -1,6 +1,6 @@
 /** The extension's end of a node's connection. The node halts when it closes: see `client/local-cluster/owner.exs`. */
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 
@@ -17,8 +17,10 @@ export interface Owner {
   readonly binFolder: Promise<string>;
   /** Resolves when the application has started, or the VM has exited. */
   readonly boot: Promise<Boot>;
-  /** Lets the node connect to the peers that discovery does not find, also while it boots. */
-  connect(): void;
+  /** Emits each line of the node under its first word, with the other words. Emits `gone` when the VM has exited. */
+  readonly reports: EventEmitter<Record<string, string[]>>;
+  /** Sends a command of `client/local-cluster/node.exs`, which also takes them while the application boots. */
+  send(command: string): void;
   /** Halts the node. */
   close(): void;
 }
@@ -26,9 +28,10 @@ export interface Owner {
 /** Listens on loopback for one node, which proves itself with a token. */
 export async function createOwner(): Promise<Owner> {
   const token = randomUUID();
-  const server = createServer().listen(0, '127.0.0.1');
+  const server = createServer({ noDelay: true }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const sockets = new Set<Socket>();
+  const reports: Owner['reports'] = new EventEmitter();
   let node: Socket | undefined;
   let onStart: (binFolder: string) => void;
   let onBoot: (boot: Boot) => void;
@@ -38,11 +41,15 @@ export async function createOwner(): Promise<Owner> {
   server.on('connection', (socket) => {
     sockets.add(socket);
     let cause: string | undefined;
-    socket.on('close', () => socket === node && onBoot({ isReady: false, cause }));
+    socket.on('close', () => {
+      if (socket !== node) return;
+      onBoot({ isReady: false, cause });
+      reports.emit('gone');
+    });
     createInterface({ input: socket })
       .on('error', () => socket.destroy())
       .on('line', (line) => {
-        const [word, ...rest] = line.split(' ');
+        const [word = '', ...rest] = line.split(' ');
         if (!node && word === token) {
           node = socket;
           server.close();
@@ -50,6 +57,7 @@ export async function createOwner(): Promise<Owner> {
         } else if (socket !== node) socket.destroy();
         else if (word === 'cause') cause = rest.join(' ');
         else if (word === 'ready') onBoot({ isReady: true });
+        else reports.emit(word, ...rest);
       });
     // A node that is killed resets the connection.
     socket.on('error', () => socket.destroy());
@@ -59,7 +67,8 @@ export async function createOwner(): Promise<Owner> {
     address: `${(server.address() as AddressInfo).port} ${token}`,
     binFolder,
     boot,
-    connect: () => void (node?.writable && node.write('connect\n')),
+    reports,
+    send: (command) => void (node?.writable && node.write(`${command}\n`)),
     close() {
       server.close();
       for (const socket of sockets) socket.destroy();

@@ -7,9 +7,10 @@ import { refsIn } from '../drill/refs.node';
 import { parseExploreList } from '../drill/survey';
 import type { Invocation, LabCli, LabEvent, Report, ScenarioResult } from './cli';
 import { rewordEventForEditor } from './events';
+import type { LabShell } from './shell.node';
 import { exploreFlag } from './tools';
 
-export function createLabCli({ extensionUri, subscriptions }: ExtensionContext): LabCli {
+export function createLabCli({ extensionUri, subscriptions }: ExtensionContext, { environment }: LabShell): LabCli {
   const program = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
   const running = new Set<ChildProcess>();
   subscriptions.push({
@@ -20,14 +21,14 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
 
   /** Runs the CLI until it exits. Resolves with its stderr, or else a description of the exit, to show if it printed no result. */
   async function start(
-    { tool, cwd, args, env }: Omit<Invocation, 'tool'> & { readonly tool: Invocation['tool'] | 'check' },
+    { tool, cwd, args, env, shell }: Omit<Invocation, 'tool'> & { readonly tool: Invocation['tool'] | 'check' },
     format: string,
     onLine: (line: string) => void,
     token: CancellationToken,
   ): Promise<string> {
     const child = spawn(process.execPath, [program, tool, ...args, '--format', format], {
       cwd,
-      env: { ...process.env, ...env, ELECTRON_RUN_AS_NODE: '1' },
+      env: { ...(shell ?? process.env), ...env, ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let errors = '';
@@ -49,6 +50,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
     isOnWindows: process.platform === 'win32',
     mixEnv: process.env.MIX_ENV,
     refsIn,
+    environment,
     async run(invocation, onEvent, token) {
       let hasEnded = false;
       const onLine = (line: string): void => {

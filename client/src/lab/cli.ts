@@ -2,8 +2,9 @@
  * Types for the `--format events` output common to `netsplit race` and `netsplit drill`, and the interface for running the CLI. See
  * docs/lab/json.md.
  */
-import type { CancellationToken } from 'vscode';
+import type { CancellationToken, Uri } from 'vscode';
 import type { Place } from '../../../core/picture/types';
+import type { Variables } from '../../../core/text/lab-variables';
 import type { ExploreList } from '../drill/survey';
 import type { ToolName } from './tools';
 
@@ -66,8 +67,10 @@ export interface Invocation {
   readonly tool: ToolName | 'verify';
   readonly cwd: string;
   readonly args: readonly string[];
-  /** Added to the editor's environment. */
-  readonly env: Readonly<Record<string, string>>;
+  /** Added to `shell`, or else to the editor's environment. */
+  readonly env: Variables;
+  /** It may hold secrets, so it must stay in memory. */
+  readonly shell?: Variables;
 }
 
 /** Runs the bundled CLI. Not available in the browser. */
@@ -76,6 +79,8 @@ export interface LabCli {
   readonly isOnWindows: boolean;
   /** `MIX_ENV` in the editor's environment. */
   readonly mixEnv: string | undefined;
+  /** The environment of the user's shell in `root`. Throws a `CancellationError` if the user cancels. */
+  environment(root: Uri, token: CancellationToken): Promise<Variables>;
   /** Resolves when the process has ended. The last event is always a `report` or an `error`. */
   run<Result extends ScenarioResult, Whole extends Report>(
     invocation: Invocation,

@@ -1,5 +1,5 @@
 /** Checks whether the editor may run a project's code: it must be on disk, in a trusted workspace, and confirmed once by the user. */
-import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
+import { CancellationError, commands, type ExtensionContext, ProgressLocation, type Uri, window, workspace } from 'vscode';
 import { variablesOf, verifyVariables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { verifyArguments } from '../verify/settings';
@@ -112,5 +112,11 @@ async function askOnce(
     if (!(await window.showWarningMessage(question, { modal: true, detail }, 'Run'))) return undefined;
     await workspaceState.update(key, terms);
   }
-  return { tool, cwd: root.fsPath, args, env };
+  try {
+    const progress = { location: ProgressLocation.Window, title: 'Reading your shell’s variables' };
+    return { tool, cwd: root.fsPath, args, env, shell: await window.withProgress(progress, (_, token) => cli.environment(root, token)) };
+  } catch (error) {
+    if (!(error instanceof CancellationError)) void window.showErrorMessage((error as Error).message);
+    return undefined;
+  }
 }

@@ -38,22 +38,24 @@ import { pathWithin } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
 import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
 
-export const snippetNeedsCommand = 'netsplit.addSnippetNeeds';
+const snippetNeedsCommand = 'netsplit.addSnippetNeeds';
 const refreshDelayMs = 300;
 
 /** No snippet is shorter, so most edits need no search. */
 const minSnippetLength = 40;
 
 interface Offer extends SnippetOffer {
-  readonly document: TextDocument;
+  /** The snippet's file, which may be among the new ones. */
+  readonly uri: Uri;
   readonly root: Uri;
 }
+
+/** The documents whose steps the user has not seen. The files do not tell whether a step is done, so steps alone are offered once. */
+const unread = new WeakSet<TextDocument>();
 
 export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): Disposable {
   /** The documents with a new snippet that may still lack something. */
   const inserted = new WeakSet<TextDocument>();
-  /** Those whose steps the user has not seen. The files do not tell whether a step is done, so steps alone are offered once. */
-  const unread = new WeakSet<TextDocument>();
   const migrations = new Map<string, string | undefined>();
   const lensesChanged = new EventEmitter<void>();
   let shown: Offer | undefined;
@@ -77,13 +79,13 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
       applications,
     )
       .filter(({ files }) => wantsSteps || files.length > 0)
-      .map((offer) => ({ ...offer, document, root }));
+      .map((offer) => ({ ...offer, uri, root }));
   }
 
   function refresh(): void {
     clearTimeout(timer);
     const document = window.activeTextEditor?.document;
-    if (shown && shown.document !== document) show(undefined);
+    if (shown && shown.uri !== document?.uri) show(undefined);
     timer = undefined;
     if (!document || !inserted.has(document)) return;
     const own = setTimeout(async () => {
@@ -120,7 +122,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   }
 
   function provideCodeLenses(document: TextDocument): CodeLens[] {
-    if (shown?.document !== document) return [];
+    if (shown?.uri !== document.uri) return [];
     const action = commandFor(shown);
     return shown.matches.map(({ line }) => new CodeLens(new Range(line, 0, line, 0), action));
   }
@@ -139,25 +141,24 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
       const offers = document ? await offersFor(document, true) : [];
       if (!offers) return showOutcome({ done: false, text: unreadProjectText });
       const offer = await chooseApplication(offers);
-      if (offer) unread.delete(offer.document);
+      if (offer && document) unread.delete(document);
       refresh();
-      if (offer) await showOutcome(await preview(offer));
+      if (offer) await showOutcome(await previewOffer(offer, commandFor(offer).title));
       else if (offers.length === 0) await showOutcome({ done: true, text: 'Found nothing to add for the snippets in this file.' });
     }),
   );
 }
 
-function commandFor({ document, matches, files }: Offer): Command {
+function commandFor({ uri, matches, files }: Offer): Command {
   return {
     command: snippetNeedsCommand,
     title: `${files.length > 0 ? 'Add' : 'Show'} what ${matches.length === 1 ? `${matches[0]?.snippet.prefix} needs` : 'the snippets need'}…`,
-    arguments: [document.uri],
+    arguments: [uri],
   };
 }
 
-/** Opens the preview. Returns an outcome only if there is none to open. */
-async function preview(offer: Offer): Promise<Outcome | undefined> {
-  const { document } = offer;
+/** Opens the preview of the user's `action`. Returns an outcome only if there is none to open. */
+export async function previewOffer(offer: Offer, action: string, title = action.replace('…', '')): Promise<Outcome | undefined> {
   const folder = Uri.joinPath(offer.root, offer.folder);
   const changes = await changesFor(offer, (path) => textOf(Uri.joinPath(folder, path)));
   for (const { path, before } of changes.edited)
@@ -166,20 +167,21 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const outlook = edits.length > 0 ? outlookNotes(await outlookIn(folder, edits), true) : [];
   const steps = [...offer.notes, ...outlook, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
-  if (document.isUntitled) steps.push('Save the snippet in the project.');
+  if (offer.uri.scheme === 'untitled') steps.push('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
   if (edits.length === 0) return void (await showNextSteps(page));
   const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));
-  const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${document.uri}`;
+  const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${offer.uri}`;
   await showPreview({
-    title: commandFor(offer).title.replace('…', ''),
+    title,
     caveats: steps,
     files: files.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
     saves: true,
-    again: `“${commandFor(offer).title}”`,
+    again: `“${action}”`,
     async onApplied() {
       const line = offer.matches[0]?.line ?? 0;
-      const { document: own } = await window.showTextDocument(document.uri, { preview: false, selection: new Range(line, 0, line, 0) });
+      const { document: own } = await window.showTextDocument(offer.uri, { preview: false, selection: new Range(line, 0, line, 0) });
+      unread.delete(own);
       const isUnsaved = own.isDirty && !own.isUntitled;
       if (isUnsaved && !(await own.save()))
         throw new Error(`Applied the changes, but could not save ${workspace.asRelativePath(own.uri)}.`);

@@ -1,11 +1,13 @@
-/** *Insert a Snippet*: inserts the user's choice in the project. Without a project, or with a prefix as argument, it uses an untitled file. */
-import { commands, Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
+/** *Insert a Snippet*: previews the user's choice with what it needs. Without a project, or with a prefix as argument, it uses an untitled file. */
+import { Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
+import { unreadProjectText } from '../../../design/code/code';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
-import { placeOfStarter, starterSnippets } from '../../../design/code/snippet-starters';
-import { isConfiguration, type Snippet } from '../../../design/code/snippets';
+import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../design/code/snippet-starters';
+import { bodyFor, isConfiguration, type Snippet } from '../../../design/code/snippets';
 import { mixFolder, textOf } from '../design/project';
-import { exists } from '../workspace/folders';
-import { snippetNeedsCommand } from './snippet-needs';
+import { showOutcome } from '../ui/outcome';
+import { pathWithin } from '../workspace/folders';
+import { previewOffer } from './snippet-needs';
 import { applicationsIn, chooseApplication, mixFolderOf, projectIn, withApplications } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
@@ -13,7 +15,8 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
     const snippet = snippets.find((each) => each.prefix === prefix);
     return snippet ? insertUntitled(snippet) : void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
   }
-  const active = window.activeTextEditor?.document;
+  const editor = window.activeTextEditor;
+  const active = editor?.document;
   const isOwn = active && workspace.getWorkspaceFolder(active.uri) && !/(?:^|\/)deps\//.test(workspace.asRelativePath(active.uri));
   const root = (isOwn && (await mixFolderOf(active))) || (await mixFolder());
   const projects = root ? await withApplications(root, await projectIn(root)) : [];
@@ -25,7 +28,12 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
   }));
   const choice = await window.showQuickPick(items, { placeHolder: 'Choose a snippet to insert', matchOnDescription: true });
   if (!choice) return;
-  await (root ? insertInProject(choice.snippet, snippets, root) : insertUntitled(choice.snippet));
+  const { snippet } = choice;
+  if (!root) return insertUntitled(snippet);
+  if (!needsModule(snippet)) return previewInProject(snippet, snippets, root);
+  if (!editor || !isOwn || !active.uri.path.endsWith('.ex'))
+    return void window.showInformationMessage(`${snippet.prefix} adds functions to a module. Put the cursor in one, and insert it again.`);
+  await editor.insertSnippet(new SnippetString(bodyFor(snippet, { project: projects[0], path: pathWithin(root, active.uri) })));
 }
 
 async function insertUntitled({ body }: Snippet): Promise<void> {
@@ -33,10 +41,15 @@ async function insertUntitled({ body }: Snippet): Promise<void> {
   await editor.insertSnippet(new SnippetString(body.join('\n')));
 }
 
-async function insertInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
-  const project = await projectIn(root);
+/** Changes nothing before *Apply*. */
+async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
+  const migrations = new Map<string, string | undefined>();
+  const project = await projectIn(root, migrations);
+  const applications = await applicationsIn(root, project, migrations);
+  if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread))
+    return showOutcome({ done: false, text: unreadProjectText });
   const fitsRoot = project.appsPath === undefined || isConfiguration(snippet);
-  const targets = fitsRoot ? [{ folder: '.', project }] : await applicationsIn(root, project);
+  const targets = fitsRoot ? [{ folder: '.', project }] : applications;
   if (targets.length === 0) return void window.showErrorMessage(`Create an application in ${project.appsPath} first: mix new NAME --sup`);
   const target = await chooseApplication(targets);
   if (!target) return;
@@ -46,8 +59,7 @@ async function insertInProject(snippet: Snippet, snippets: readonly Snippet[], r
     await window.showTextDocument(file, { selection: new Range(place.line, 0, place.line, 0) });
     return void window.showInformationMessage(`${workspace.asRelativePath(file)} already has ${snippet.prefix}.`);
   }
-  if (!(await exists(file))) await workspace.fs.writeFile(file, new Uint8Array());
-  const editor = await window.showTextDocument(file, { preview: false });
-  await editor.insertSnippet(new SnippetString(place.body), editor.document.lineAt(editor.document.lineCount - 1).range.end);
-  await commands.executeCommand(snippetNeedsCommand, file);
+  const offer = await chooseApplication(starterOffers(snippets, place, target.project, fitsRoot ? applications : []));
+  const placed = offer && { ...offer, uri: file, root: Uri.joinPath(root, target.folder) };
+  if (placed) await showOutcome(await previewOffer(placed, 'Insert a Snippet', `Insert ${snippet.prefix}`));
 }

@@ -57,19 +57,28 @@ export function previewPage(
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
 <span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
-<main>${stepsSection(steps)}${checklistSection(checklist)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
+<main>${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
 }
 
 function stepsSection(steps: readonly string[]): string {
   const items = steps.map((step) => `<li>${proseToHtml(step)}</li>`).join('');
-  return items && `<section class="after"><h2>After you apply</h2><ol>${items}</ol></section>`;
+  return items && fold(`After you apply: ${countWithNoun(steps.length, 'step')}`, `<ol>${items}</ol>`);
 }
 
+/** What can wait is folded, so that the code starts on the first screen. */
 function checklistSection(list: Checklist): string {
-  const groups = list.map(({ title, items }) => `<h3>${title}</h3>${items.map(checklistItem).join('')}`).join('');
-  return groups && `<section class="after"><h2>${checklistTitle}</h2>${groups}</section>`;
+  const [open, folded] = [false, true].map((isFolded) =>
+    list
+      .map(({ title, items }) => ({ title, items: items.filter(({ canWait = false }) => canWait === isFolded) }))
+      .map(({ title, items }) => (items.length > 0 ? `<h3>${title}</h3>${items.map(checklistItem).join('')}` : ''))
+      .join(''),
+  );
+  const first = open ? `<section class="after"><h2>${checklistTitle}</h2>${open}</section>` : '';
+  return first + (folded ? fold(open ? 'More for the deploy' : checklistTitle, folded) : '');
 }
+
+const fold = (title: string, body: string): string => `<details class="fold after"><summary><h2>${title}</h2></summary>${body}</details>`;
 
 /** An item takes one line, until it is opened, so that the diffs stay in sight. */
 function checklistItem({ line, details = '', examples = [] }: ChecklistItem): string {

@@ -21,6 +21,8 @@ export const quietSettings: Settings = {
   'remote.autoForwardPorts': false,
   'security.workspace.trust.enabled': false,
   'telemetry.telemetryLevel': 'off',
+  // Runs read the variables of the default shell, which must report its prompt.
+  'terminal.integrated.defaultProfile.linux': 'bash',
   'update.mode': 'none',
   'window.confirmBeforeClose': 'never',
   'workbench.enableExperiments': false,

@@ -7,7 +7,7 @@ import { withLineBreaks } from '../../../../design/code/line-breaks';
 import { withDevelopmentFirst } from '../../../../design/code/snippet-discovery';
 import { sampleOf } from '../../../../design/code/snippet-match';
 import { snippetOffers, snippetsInDocument } from '../../../../design/code/snippet-needs';
-import { placeOfStarter, starterSnippets } from '../../../../design/code/snippet-starters';
+import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../../design/code/snippet-starters';
 import { applicationModule } from '../../../../design/code/supervision';
 import { type Files, factsOf, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
@@ -292,12 +292,22 @@ test('the steps after ra-cluster lead to the first write', async () => {
 test('Insert a Snippet starts a missing configuration, avoids a file with other code, and inserts nothing twice', async () => {
   const placeOf = async (prefix: string, files: Files) =>
     placeOfStarter(snippet(prefix), snippets, await factsOf(files), async (path) => files[path]);
-  const [cluster, ...topologies] = starterSnippets(snippets).map(({ prefix }) => prefix);
-  assert.deepEqual([cluster, topologies[0]], ['ra-cluster', 'libcluster-topology']);
-  for (const prefix of topologies) {
+  const offered = starterSnippets(snippets).map(({ prefix }) => prefix);
+  assert.deepEqual(offered.slice(0, 2), ['ra-cluster', 'libcluster-topology']);
+  assert.deepEqual(
+    snippets.filter(({ prefix }) => prefix.startsWith('ra-') && !offered.includes(prefix)),
+    [],
+  );
+  // One preview writes what the typed snippet and its action write.
+  for (const { prefix } of starterSnippets(snippets).filter((one) => !needsModule(one))) {
     const place = await placeOf(prefix, fresh);
-    assert.deepEqual([place.path, 'body' in place && count(place.body, 'import Config')], [runtime, 1], prefix);
+    assert.ok('text' in place, prefix);
+    const [offer] = starterOffers(snippets, place, await factsOf(fresh), []);
+    const written = { ...fresh, ...Object.fromEntries(offer?.files.map(({ path, text }) => [path, text]) ?? []) };
+    const trimmed = (files: Files) => Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text.trimEnd()]));
+    assert.deepEqual(trimmed(written), trimmed(await accept(prefix, place.path)), prefix);
   }
+  assert.equal((await placeOf('ra-stock-test', fresh)).path, 'test/shop/stock_test.exs');
   assert.equal((await placeOf('ra-cluster', { ...fresh, [raft]: '# Mine.' })).path, 'lib/shop/raft2.ex');
   assert.deepEqual(await placeOf('ra-cluster', await accept('ra-cluster', raft)), { path: raft, line: 0 });
 });
