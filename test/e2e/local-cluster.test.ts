@@ -143,6 +143,14 @@ async function reload(): Promise<void> {
 
 /** A call times out until the remaining nodes have a leader. */
 const untilOk = (call: string) => `Enum.find(Stream.repeatedly(fn -> ${call} end), &match?({:ok, _}, &1))`;
+
+/** The write that the tutorial makes on a node during the cut, and the tag of its result. */
+function tutorialCall(name: string): { readonly tag: string; readonly call: string } {
+  const line = new RegExp(`^\\{(:\\w+), \\S+\\} = (.*\\)) +# on node ${name}\\b`, 'm');
+  const [, tag = '', call = ''] = line.exec(readFileSync('docs/tutorial.md', 'utf8')) ?? assert.fail(name);
+  return { tag, call };
+}
+
 const readColour = (tag = 'read') => `{:${tag}, ${untilOk('Shop.Raft.get(:colour)')}}`;
 
 step('Discard leaves nothing of a snippet from the palette', async () => {
@@ -213,13 +221,14 @@ step('a write fails on the node that is cut off and succeeds on the others, and 
   await enter('a', '{:ok, members, []} = Shop.Raft.form(); {:formed, length(members)}', '{:formed, 3}');
   await choose('connected', 'Cut Off a Node', 'a@127.0.0.1');
   await status('cut a | b c').waitFor();
-  await enter('a', '{:minority, elem(Shop.Raft.command("1", {:put, :size, :large}), 0)}', '{:minority, :unknown}');
-  await enter('b', `{:majority, ${untilOk('Shop.Raft.command("2", {:put, :colour, :green})')}}`, '{:majority, {:ok, :ok}}');
+  const [minority, majority] = ['a', 'b'].map(tutorialCall);
+  await enter('a', `{:minority, elem(${minority?.call}, 0)}`, `{:minority, ${minority?.tag}}`);
+  await enter('b', `{:majority, elem(${untilOk(`${majority?.call}`)}, 0)}`, `{:majority, ${majority?.tag}}`);
   await workbench.picture('local cluster cut');
   await choose('cut a | b c', 'Heal');
   await status('connected').waitFor();
   for (const name of ['a', 'b', 'c']) {
-    await enter(name, readColour('healed'), '{:healed, {:ok, :green}}');
+    await enter(name, readColour('healed'), '{:healed, {:ok, :blue}}');
     const text = await screenOf(name).innerText();
     assert.deepEqual(text.match(/Cut:|Healed:|Invalid challenge|unable to connect|left\./g), ['Cut:', 'Healed:'], text);
   }
@@ -229,7 +238,7 @@ step('the value is read after the terminal of a node is closed', async () => {
   await close('a');
   await status('a down').waitFor();
   await shows('b', 'a@127.0.0.1 left.');
-  await enter('b', readColour(), '{:read, {:ok, :green}}');
+  await enter('b', readColour(), '{:read, {:ok, :blue}}');
 });
 
 step('a name in use stops it', async () => {
@@ -257,7 +266,7 @@ step('the command then starts only the missing node, with its data', async () =>
   const before = portsOfNodes();
   await start();
   await enter('a', '{:kept, Keyword.keys(:ra_directory.list_registered(:default))}', '{:kept, [:my_cluster]}');
-  await enter('a', readColour(), '{:read, {:ok, :green}}');
+  await enter('a', readColour(), '{:read, {:ok, :blue}}');
   assert.doesNotMatch(await screenOf('a').innerText(), /not formed/);
   const { a, ...others } = portsOfNodes();
   assert.deepEqual(others, before);
@@ -281,7 +290,7 @@ step('when all nodes run, it offers to restart them, and the value survives that
   await workbench.messages().getByRole('button', { name: 'Restart All' }).click();
   await until(() => Object.entries(portsOfNodes()).filter(([name, port]) => port !== before[name]).length === 3);
   await workbench.messages().filter({ hasText: 'Starting' }).waitFor({ state: 'hidden' });
-  await enter('c', readColour(), '{:read, {:ok, :green}}');
+  await enter('c', readColour(), '{:read, {:ok, :blue}}');
 });
 
 step('closing the terminals leaves no node and no epmd', async () => {

@@ -161,6 +161,8 @@ test('a cut holds against discovery and a restart, never parts the majority, and
     const said = (await node.shows('{:end, :yes, :of_the_user, [:of_the_user, :of_the_user]}')).slice(marks[index]?.length);
     assert.deepEqual(said.match(/(?<=\[netsplit\] )\S+/g), Array(rounds).fill(['Cut:', 'Healed:']).flat());
     assert.doesNotMatch(said, /Invalid challenge/);
+    if (names[index] === 'b')
+      for (const line of read('.', 'docs/snippets.md').match(/^\[netsplit\] .*/gm) ?? assert.fail()) assert.ok(said.includes(line), line);
   }
 
   await cluster.cut('a');

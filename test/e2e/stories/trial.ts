@@ -36,6 +36,12 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await designPage().getByRole('radio', { name: 'CRDT with delta_crdt' }).click();
   assert.equal(await button('Test it on real nodes').count(), 0);
   await button('Create the files').click();
+  const firstLine = await workbench.preview.locator('.hunk > *').first().boundingBox();
+  const frame = await workbench.page.locator('iframe.webview').last().boundingBox();
+  await workbench.picture('trial-preview');
+  assert.ok(firstLine && frame && firstLine.y + firstLine.height < frame.y + frame.height, 'The code starts on the first screen.');
+  await workbench.preview.getByText('Replace one node at a time').waitFor();
+  for (const name of ['After you apply', 'More for the deploy']) await workbench.preview.getByRole('heading', { name }).click();
   await workbench.preview.locator('ol li', { hasText: 'Start a Local Cluster' }).waitFor();
   await workbench.preview.locator('summary', { hasText: 'Give every node the same' }).click();
   await previewButton('Apply').click();
