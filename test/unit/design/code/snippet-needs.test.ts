@@ -71,8 +71,8 @@ test('ra-cluster brings libcluster-topology, and both get their packages, settin
   assert.match(files[runtime] ?? '', /^import Config\n.*config :ra, data_dir.*config :shop, Shop\.Raft,/s);
   for (const child of ['Shop.Raft', 'Cluster.Supervisor']) assert.equal(count(files[application], child), 1);
   assert.equal(count(files[runtime], 'To start three nodes'), 1);
-  const found = snippetsInDocument(snippets, { path: runtime, text: files[runtime] ?? '' });
-  assert.ok(found.some((match) => match.snippet === snippet('libcluster-topology')));
+  const again = await placeOfStarter(snippet('libcluster-topology'), snippets, await factsOf(files), async (path) => files[path]);
+  assert.ok('line' in again, 'Insert a Snippet adds no second topology.');
 });
 
 test('ra-cluster brings no second topology, and none to a project that has :ra already', async () => {
