@@ -16,7 +16,8 @@ import {
   simulateCommand,
 } from '../../core/workspace/protocol';
 import { registerChat } from './chat/investigate';
-import { registerFileReview } from './chat/review-file';
+import { registerAssistantReviews } from './chat/review-commands';
+import type { FindChange } from './chat/review-prompt';
 import { localClusterCommand } from './cluster/offer';
 import { writeBaseline } from './configuration/baseline';
 import { createConfiguration } from './configuration/configuration';
@@ -39,7 +40,7 @@ import { lintWorkspace } from './findings/workspace';
 import { explainRule, ruleDocsFolder } from './help/pages';
 import { registerWalkthrough } from './help/walkthrough';
 import type { LabCli } from './lab/cli';
-import { canRunApplication } from './lab/consent';
+import { canRunApplication, refusalOf } from './lab/consent';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language/language';
 import { detectPastedModules } from './language/pasted-module';
@@ -68,6 +69,7 @@ export async function activate(
   streamFile?: StreamFile,
   labCli?: LabCli,
   startLocalCluster?: (folder: unknown) => Promise<void>,
+  findChange?: FindChange,
 ): Promise<void> {
   const log = window.createOutputChannel('Netsplit', { log: true });
   const trace = createTrace(log);
@@ -131,8 +133,8 @@ export async function activate(
     showStatus(started, linted.event),
     provideSnippets(context),
     provideTasks(),
-    registerChat(),
-    registerFileReview(started),
+    registerChat(() => refusalOf(labCli) === undefined),
+    registerAssistantReviews(started, findChange),
     registerSuspicionTool(),
     answerFileRequests(started),
     registerReview(context, started),

@@ -2,6 +2,7 @@
 import { type ExtensionContext, Uri } from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { registerMcpProvider } from './chat/assistants';
+import { findChange } from './chat/change.node';
 import { createLocalCluster } from './cluster/local-cluster.node';
 import { streamFile } from './diagnosis/file.node';
 import * as extension from './extension';
@@ -22,5 +23,5 @@ export function activate(context: ExtensionContext): Promise<void> {
       options,
     );
   };
-  return extension.activate(context, createClient, streamFile, createLabCli(context, shell), createLocalCluster(context));
+  return extension.activate(context, createClient, streamFile, createLabCli(context, shell), createLocalCluster(context), findChange);
 }

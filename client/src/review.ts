@@ -13,8 +13,9 @@ import {
   window,
 } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
+import { designCommand, explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
 import { reviewPage } from '../webview/review/page';
+import { reviewFilesCommand } from './chat/review-commands';
 import { sendWithProgress } from './ui/request-progress';
 import { chooseFolder } from './workspace/folders';
 
@@ -24,9 +25,11 @@ const copyCommand = 'netsplit.copyCommand';
 const pageCommands = {
   open: openCommand,
   explain: explainCommand,
-  drill: 'netsplit.drillApplication',
   copy: copyCommand,
-  reviewFile: 'netsplit.reviewFile',
+  check: 'netsplit.lintWorkspace',
+  design: designCommand,
+  twoNodes: 'netsplit.drillFromTests',
+  reviewFiles: reviewFilesCommand,
 };
 
 const noReviewMessages = {
@@ -114,7 +117,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     window.registerWebviewPanelSerializer(viewType, { deserializeWebviewPanel }),
     commands.registerCommand(copyCommand, async (text: string) => {
       await env.clipboard.writeText(text);
-      window.setStatusBarMessage('Copied the command.', 3000);
+      window.setStatusBarMessage('Copied.', 3000);
     }),
     commands.registerCommand(openCommand, (uri: string, line: number) =>
       window.showTextDocument(Uri.parse(uri, true), { selection: new Range(line - 1, 0, line - 1, 0) }),

@@ -147,7 +147,7 @@ const actionsForUnrepairedCopies = ({ items }: ReviewedPart): readonly Action[] 
     if (!drill || unused || !at) return [];
     const why = `Found nothing that restores a missed change to ${name}.`;
     const fix =
-      'Reload or merge it on `:nodeup` or on a timer. To see the loss, complete the command below with code that stores an integer `i`, and code that lists those stored.';
+      'Reload or merge it on `:nodeup` or on a timer. To see the loss, complete the drill below with code that stores an integer `i`, and code that lists those stored.';
     return { title: staleCopies.title, why, fix, command: drill, at: changedAt ?? at };
   });
 

@@ -10,14 +10,12 @@ export interface Concern {
   /** Phrased as an instruction, not as a defect, since the project may handle the risk in a way that the review missed. */
   readonly title: string;
   readonly fix: string;
-  readonly command?: string;
 }
 
 const duplicateProcesses: Concern = {
   effect: 'the same process can run on both sides',
   title: 'Test what happens when two nodes run the same process',
-  fix: 'If that loses state or repeats work, keep the state in a database, or take a lock there.',
-  command: 'netsplit drill --explore --scenario cut',
+  fix: 'If that loses state or repeats work, keep the state in a database, or take a lock there. Test it with `netsplit drill` and `steps` that use the process on both sides of a cut.',
 };
 
 export const staleCopies: Concern = {

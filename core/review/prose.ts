@@ -12,4 +12,5 @@ export const caveatOf = (name: string, note: string): string => (name.startsWith
 export const nodeLocalLead = 'Your code decides how partitions affect per-node components';
 
 export const readingListTitle = 'Files to read first';
-export const readingListLead = 'A place to start, not findings: these files do the most with other nodes or shared state.';
+export const readingListLead =
+  'A place to start, not findings: the files of any action above, then those that do the most with other nodes or shared state.';

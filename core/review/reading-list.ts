@@ -5,6 +5,7 @@ import { groupBy } from '../elixir/facts';
 import type { PartKind } from '../libraries/part';
 import type { ProjectFacts } from '../project/project';
 import { capitalize } from '../text/words';
+import type { Action } from './actions';
 import type { FileLine } from './analysed-project';
 import { copyKinds } from './custom/copies';
 import { customKinds } from './custom/index';
@@ -33,6 +34,12 @@ export function readingListOf(
     .sort((a, b) => b.score - a.score || (a.path < b.path ? -1 : 1))
     .slice(0, maxFiles)
     .map(({ path, reason }) => ({ path, reason }));
+}
+
+/** Puts the files of the review's actions first. One that the ranking lacks has its action as the reason. */
+export function withActionsFirst(ranked: readonly FileToRead[], actions: readonly Action[]): readonly FileToRead[] {
+  const first = actions.map(({ at: { path }, title }) => ranked.find((file) => file.path === path) ?? { path, reason: title });
+  return [...first, ...ranked].filter(({ path }, index, all) => all.findIndex((file) => file.path === path) === index).slice(0, maxFiles);
 }
 
 /** Covers what the review finds across files, and no single call shows. */

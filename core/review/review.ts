@@ -20,7 +20,7 @@ import { breaksOnlyRemoteShell, checksOf, deploymentsOf } from './formation';
 import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { sortBySeverity } from './points';
-import { readingListOf } from './reading-list';
+import { readingListOf, withActionsFirst } from './reading-list';
 import { scopeOf } from './scope';
 import { wrappingDependenciesOf } from './wrapped';
 
@@ -128,11 +128,13 @@ export function reviewProject(input: ReviewInput): Review {
     ),
     ...(unchecked.length > 0 && { unchecked }),
   };
+  const conclusions = conclusionsOf(facts);
   return {
     version: 1,
     project: { name: app && !project.umbrella ? app.name : name, umbrella: project.umbrella, apps: project.apps },
-    ...conclusionsOf(facts),
+    ...conclusions,
     ...facts,
+    readingList: withActionsFirst(facts.readingList, conclusions.actions),
   };
 }
 

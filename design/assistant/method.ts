@@ -21,13 +21,13 @@ const joinSections = (...headings: readonly string[]): string =>
 /** The method without its examples, because some MCP clients truncate a server's instructions at 2 KB. */
 export const shortMethod: string = joinSections('Tools', 'Method');
 
-const fullMethod = `${shortMethod}\n\n${joinSections('Run', 'Reproduce', 'Fix')}`;
+const fullMethod = ['Tools', 'Method', 'Run', 'Reproduce', 'Fix'];
 
 export interface Task {
   readonly title: string;
   readonly description: string;
-  /** The headings of further sections that the task refers to. */
-  readonly needs?: readonly string[];
+  /** The headings of the sections that the task needs, besides its own. */
+  readonly needs: readonly string[];
   /** The prompt's one optional argument. */
   readonly argument: { readonly name: string; readonly description: string };
 }
@@ -36,29 +36,35 @@ export const tasks = {
   investigate: {
     title: 'Investigate',
     description: 'Reproduce a distributed bug on real nodes, fix it and verify the fix',
+    needs: fullMethod,
     argument: { name: 'symptom', description: 'What goes wrong, such as "sometimes we have two leaders"' },
   },
   review: {
     title: 'Review',
-    description: 'Look for race and partition bugs, one file at a time',
-    needs: ['Read one file'],
-    argument: { name: 'focus', description: 'Files, a feature or "the current change"; default: the files that the review lists' },
+    description: 'Look for race and partition bugs in your change, or in the files that you name',
+    needs: ['Read the code'],
+    argument: { name: 'focus', description: 'Files or a feature; default: the uncommitted change, or else the branch' },
   },
   design: {
     title: 'Design',
     description: 'Choose where shared state lives or which node runs a job, and test the choice',
+    needs: ['Tools', 'Method', 'Run', 'Reproduce'],
     argument: { name: 'goal', description: 'What to build, such as "seat reservations"' },
   },
 } satisfies Readonly<Record<string, Task>>;
 
-/** Builds the prompt for a task. `subject` is Markdown, in which the caller has already quoted all code and logs. */
-export function promptOf({ title, needs = [] }: Task, subject?: string): string {
-  return [sectionBodyOf(title), subject, joinSections(...needs), fullMethod].filter(Boolean).join('\n\n');
-}
+export type TaskName = keyof typeof tasks;
 
-/** Builds the prompt that reviews one file. `subject` names the file. `canMark` asks for the editor's tool that underlines suspicions. */
-export function fileReviewPrompt(subject: string, canMark: boolean): string {
-  return [sectionBodyOf('Read one file'), subject, ...(canMark ? [sectionBodyOf('Underline')] : [])].join('\n\n');
+const joinPrompt = (title: string, subject: string | undefined, headings: readonly string[]): string =>
+  [sectionBodyOf(title), subject, joinSections(...new Set(headings))].filter(Boolean).join('\n\n');
+
+/** Builds an MCP prompt, which has the whole method. `subject` is Markdown, in which the caller has already quoted all code and logs. */
+export const promptOf = ({ title, needs }: Task, subject?: string): string => joinPrompt(title, subject, [...needs, ...fullMethod]);
+
+/** Builds the editor's prompt, which has only the sections that the task needs. `canMark` asks a review to underline its suspicions. */
+export function editorPromptOf(name: TaskName, subject: string, canMark: boolean): string {
+  const { title, needs } = tasks[name];
+  return joinPrompt(title, subject, name === 'review' && canMark ? [...needs, 'Underline'] : needs);
 }
 
 /** The skill is written to both paths: Codex reads only the first, and Claude Code only the second. */
@@ -82,14 +88,13 @@ export function skillMarkdown(): string {
   const description =
     'Reproduces bugs of distributed Elixir on real nodes, and verifies their fixes. Use it for two leaders, lost updates, duplicate jobs, races, nodes that disagree, or state lost in a partition or deploy, and to review or design clustered code.';
   const requests = Object.values(tasks).map(({ title }) => `### ${title}\n\n${sectionBodyOf(title)}`);
-  return `${[frontMatter('netsplit', description), '# Netsplit', fullMethod, joinSections('Read one file'), '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
+  return `${[frontMatter('netsplit', description), '# Netsplit', joinSections(...fullMethod, 'Read the code'), '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
 }
 
 /** VS Code's prompt files, by file name. The chat adds what the user types after the slash command. */
 export function promptFiles(): readonly (readonly [name: string, text: string])[] {
-  const inEditor = { ...tasks, review: { ...tasks.review, needs: [...tasks.review.needs, 'Underline'] } };
-  return Object.entries(inEditor).map(([name, task]) => [
+  return (Object.keys(tasks) as TaskName[]).map((name) => [
     `netsplit-${name}.prompt.md`,
-    `${frontMatter(`netsplit-${name}`, task.description)}\n\n${promptOf(task)}\n`,
+    `${frontMatter(`netsplit-${name}`, tasks[name].description)}\n\n${editorPromptOf(name, '', true)}\n`,
   ]);
 }

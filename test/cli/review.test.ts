@@ -73,6 +73,7 @@ test('a review has a verdict, three first actions, a partition table and five an
     /\| `:ra` state machines \(`lib\S+`\) \| Available with a quorum \| Unavailable without a quorum \| Catches up \|/,
   );
   assert.match(markdown, /after 11 to 19 s/);
+  assert.match(markdown, /\n\n- `lib\/inventory\/quorum\.ex`: .*\n- `config\/runtime\.exs`: /);
   assert.ok(markdown.replace(/## Files to read first.*/s, '').split(/\s+/).length <= 450, markdown);
 });
 

@@ -1,7 +1,7 @@
 /** Tests what the prompt for reviewing a file says of it, from the server's answer. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { filePromptFor } from '../../client/src/chat/file-prompt';
+import { fileFacts } from '../../client/src/chat/review-prompt';
 import { type FileContext, fileContextRequest } from '../../core/workspace/protocol';
 import { writeProject } from '../support/lab';
 import { startEditor, temporaryFolder, uriOf } from './editor';
@@ -28,7 +28,7 @@ async function promptIn(t: TestContext, files: Record<string, string>): Promise<
   writeProject({ [name]: store, ...files }, folder);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const context = (await editor.connection.sendRequest(fileContextRequest, { uri: uriOf(folder, name) })) as FileContext;
-  return filePromptFor(context, { name, nameIn: (_, path) => path, canMark: true });
+  return fileFacts(context, { name, nameIn: (_, path) => path, isInWorkspace: true });
 }
 
 test('the prompt has the file’s findings, the discovery, the supervisor and the deployment files', async (t) => {

@@ -20,11 +20,12 @@ for (const theme of themeNames) {
   });
 }
 
-test('the review starts with the verdict, has the partition diagram on the first screen, and collapses the evidence', async () => {
+test('the review starts with the verdict, has the files to read on the first screen, and collapses the evidence', async () => {
   const page = await openStatic(pageOf(inventory), { width: 1092, height: 700 });
   assert.match(await page.locator('h1').innerText(), /^Split brain/);
   assert.deepEqual(await page.getByRole('heading', { level: 2 }).allInnerTexts(), [
     'Do first',
+    'Files to read first',
     'In a partition 5 nodes, cut 3 | 2',
     'Consistency model',
     'Clustering strategy',
@@ -32,11 +33,10 @@ test('the review starts with the verdict, has the partition diagram on the first
     'Split-brain risk',
     'Recommendations',
     'Scope',
-    'Files to read first',
     'Evidence',
   ]);
-  const drawing = (await page.locator('.split svg').boundingBox())!;
-  assert.ok(drawing.y + drawing.height < 700);
+  const list = (await page.locator('.reading').boundingBox())!;
+  assert.ok(list.y + list.height < 700);
   assert.equal(await page.locator('.split circle').count(), 3 + 2 + 5);
   assert.equal(await page.locator('details[open]').count(), 0);
 });
@@ -52,12 +52,14 @@ test('the evidence expands by keyboard, and locations and rules are links', asyn
   assert.equal(await hrefOf('quorum-half-is-not-majority'), 'command:netsplit.explainRule?["quorum-half-is-not-majority"]');
 });
 
-test('each file to read has a link that opens it, and one that reviews it with the assistant', async () => {
-  const page = await openStatic(pageOf({ ...inventory, readingList: [{ path: 'lib/a.ex', reason: 'Calls to other nodes' }] }));
+test('each file to read has a link that opens it, and one button passes them all to the assistant', async () => {
+  const readingList = ['lib/a.ex', 'lib/b.ex'].map((path) => ({ path, reason: 'Calls to other nodes' }));
+  const page = await openStatic(pageOf({ ...inventory, readingList }));
   const links = page.getByRole('region', { name: 'Files to read first' }).getByRole('link');
   assert.deepEqual(await links.evaluateAll((all) => all.map((a) => [a.textContent, decodeURIComponent(a.getAttribute('href') ?? '')])), [
+    ['Review them with the assistant', 'command:_netsplit.reviewFiles?["file:///project/lib/a.ex","file:///project/lib/b.ex"]'],
     ['lib/a.ex', 'command:netsplit.openPlace?["file:///project/lib/a.ex",1]'],
-    ['Review with the assistant', 'command:netsplit.reviewFile?["file:///project/lib/a.ex"]'],
+    ['lib/b.ex', 'command:netsplit.openPlace?["file:///project/lib/b.ex",1]'],
   ]);
 });
 
@@ -127,19 +129,21 @@ for (const theme of themeNames) {
   });
 }
 
-test("an action card's link starts a drill or copies a shell command", async () => {
-  const card = { title: 'Test', fix: 'Fix.', at: { path: 'lib/a.ex', line: 1 } };
-  const actions = ['netsplit drill --explore', 'epmd -names'].map((command) => ({ ...card, command }));
-  const page = await openStatic(pageOf({ ...inventory, actions }));
-  const targets = await page
-    .locator('.run a')
-    .evaluateAll((links) => links.map((link) => decodeURIComponent(link.getAttribute('href') ?? '')));
-  assert.deepEqual(targets, ['command:netsplit.drillApplication?[]', 'command:netsplit.copyCommand?["epmd -names"]']);
+test('the page names no command of Netsplit’s command line, and shows a drill as a file to copy', async () => {
+  const gifts = reviewOf('examples/gifts');
+  for (const review of [inventory, mesh, gifts, reviewOf('examples/polls'), reviewOf('examples/prices')])
+    assert.doesNotMatch(pageOf(review), /netsplit(?: |%20)[a-z]/);
+  const page = await openStatic(pageOf(gifts));
+  const copied = await page
+    .locator('.card', { hasText: 'complete the drill below' })
+    .getByRole('link', { name: 'Copy' })
+    .getAttribute('href');
+  assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["drill .*write Gifts\.Blocklist\.add\(i\).*observe/);
 });
 
-test('a drill that needs the user’s code is shown whole, not as a button', async () => {
-  const page = await openStatic(pageOf(reviewOf('examples/gifts')));
-  const card = page.locator('.card', { hasText: 'complete the command below' });
-  assert.match(await card.innerText(), /netsplit drill --write '.+' --observe '.+'/);
-  assert.equal(await card.getByRole('link', { name: 'Drill the application' }).count(), 0);
+test('a link never breaks inside its line number', async () => {
+  const actions = [{ title: 'Test', fix: 'Fix.', at: { path: 'lib/a.ex', line: 1234 } }];
+  const page = await openStatic(pageOf({ ...inventory, actions }));
+  await page.locator('.source').evaluate((source) => source.style.setProperty('width', '1px'));
+  assert.equal(await page.getByText('x:1234', { exact: true }).evaluate((part) => part.getClientRects().length), 1);
 });

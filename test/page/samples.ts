@@ -83,9 +83,11 @@ export function reviewHtml(review: ReviewDocument): string {
   const commands = {
     open: 'netsplit.openPlace',
     explain: 'netsplit.explainRule',
-    drill: 'netsplit.drillApplication',
     copy: 'netsplit.copyCommand',
-    reviewFile: 'netsplit.reviewFile',
+    check: 'netsplit.lintWorkspace',
+    design: 'netsplit.design',
+    twoNodes: 'netsplit.drillFromTests',
+    reviewFiles: '_netsplit.reviewFiles',
   };
   return reviewPage(review, { nonce: 'test', commands, uriOf: (path) => `file:///project/${path}` });
 }

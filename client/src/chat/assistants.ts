@@ -1,15 +1,9 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
 import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
+import { allowRunSetting, mayAssistantsRun } from './run-consent';
 
-const allowRunSetting = 'netsplit.mcp.allowRun';
 const followedSettings = [allowRunSetting, 'netsplit.lab.offline', 'netsplit.race.env', 'netsplit.drill.env'];
-
-/**
- * Whether assistants may run the project: the workspace must be trusted, and the user's own settings must allow it. Workspace settings are
- * ignored.
- */
-const mayAssistantsRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
 
 /** The settings' variables are passed as data, since they differ between the tools and must not affect the server itself. */
 function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly variables: Variables } {

@@ -1,27 +1,38 @@
 /** Whether the editor has a chat. Some editors that run VS Code's extensions have none, and users can turn it off. */
 import { commands, Disposable, EventEmitter, env, window, workspace } from 'vscode';
+import { editorPromptOf, type TaskName } from '../../../design/assistant/method';
 
 const openChatCommand = 'workbench.action.chat.open';
+const runPromptFileCommand = 'workbench.action.chat.run.prompt';
 const disablingSetting = 'chat.disableAIFeatures';
 
 let hasOpenChatCommand = false;
+let hasPromptFileCommand = false;
 const chatChangeEmitter = new EventEmitter<void>();
 
 export const onDidChangeChat = chatChangeEmitter.event;
 
 export const hasChat = (): boolean => hasOpenChatCommand && workspace.getConfiguration().get(disablingSetting) !== true;
 
-/** Fills in the chat without sending, or copies the prompt if there is no chat. */
-export async function offerPrompt(query: string): Promise<void> {
-  // Without `isPartialQuery`, VS Code would submit the prompt immediately.
-  if (hasChat()) return commands.executeCommand(openChatCommand, { query, isPartialQuery: true });
-  await env.clipboard.writeText(query);
+/** VS Code 1.105 still has a setting that turns prompt files off. */
+const hasPromptFiles = (): boolean => hasPromptFileCommand && workspace.getConfiguration().get('chat.promptFiles') !== false;
+
+/** Fills in the chat with the task's slash command and `facts`, without sending. Copies the whole prompt if there is no chat. */
+export async function offerPrompt(task: TaskName, facts: string): Promise<void> {
+  if (hasChat()) {
+    const query = hasPromptFiles() ? `/netsplit-${task} ${facts}` : editorPromptOf(task, facts, true);
+    // Without `isPartialQuery`, VS Code would submit the prompt immediately. Only agent mode has Netsplit's tools.
+    return commands.executeCommand(openChatCommand, { query, isPartialQuery: true, mode: 'agent' });
+  }
+  await env.clipboard.writeText(editorPromptOf(task, facts, false));
   void window.showInformationMessage('Copied the prompt. Paste it into your assistant: this editor has no chat, or it is off.');
 }
 
 export function watchChat(): Disposable {
   async function refresh(): Promise<void> {
-    hasOpenChatCommand = (await commands.getCommands(true)).includes(openChatCommand);
+    const known = await commands.getCommands(true);
+    hasOpenChatCommand = known.includes(openChatCommand);
+    hasPromptFileCommand = known.includes(runPromptFileCommand);
     chatChangeEmitter.fire();
   }
   void refresh();

@@ -11,8 +11,10 @@ import {
   type Uri,
   window,
 } from 'vscode';
+import { editorPromptOf } from '../../../design/assistant/method';
 import { hasChat, offerPrompt, watchChat } from './availability';
-import { promptFor } from './prompt';
+import { investigationFacts } from './prompt';
+import { offerRunTools } from './run-consent';
 import { type InvestigationSubject, ruleOf, subjectOfDiagnostic } from './subjects';
 import { workspaceFiles } from './workspace-files';
 
@@ -21,16 +23,21 @@ export const investigateCommand = '_netsplit.investigateInChat';
 /** Each open panel registers a callback here, which returns its failures while it is the active panel. */
 export const panelSubjectProviders = new Set<() => readonly InvestigationSubject[]>();
 
-export function registerChat(): Disposable {
+const withoutRuns = 'I have not allowed runs. Run nothing: write the race or drill file, and I will run it from the Testing view.';
+
+/** `hasLab` says whether this host can run races and drills at all. */
+export function registerChat(hasLab: () => boolean): Disposable {
+  async function investigate(subjects: readonly InvestigationSubject[]): Promise<void> {
+    const mayRun = hasLab() && (await offerRunTools());
+    if (mayRun === undefined) return;
+    const facts = await investigationFacts(subjects, workspaceFiles);
+    await offerPrompt('investigate', mayRun ? facts : `${facts}\n\n${withoutRuns}`);
+  }
   return Disposable.from(
     watchChat(),
-    commands.registerCommand(investigateCommand, openInChat),
+    commands.registerCommand(investigateCommand, investigate),
     commands.registerCommand('netsplit.copyPrompt', copyPrompt),
   );
-}
-
-export async function openInChat(subjects: readonly InvestigationSubject[]): Promise<void> {
-  await offerPrompt(await promptFor(subjects, workspaceFiles));
 }
 
 const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;
@@ -57,7 +64,7 @@ export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[])
 async function copyPrompt(): Promise<void> {
   const onPage = [...panelSubjectProviders].flatMap((subjectsOf) => subjectsOf());
   const subjects = onPage.length > 0 ? onPage : subjectsAtCursor();
-  await env.clipboard.writeText(await promptFor(subjects, workspaceFiles));
+  await env.clipboard.writeText(editorPromptOf('investigate', await investigationFacts(subjects, workspaceFiles), false));
   void window.showInformationMessage(
     subjects[0]
       ? `Copied the prompt for ${subjects[0].rule}.`

@@ -1,5 +1,4 @@
-/** Builds the chat prompt for investigating a finding: its evidence, code excerpts, and instructions for the assistant. */
-import { promptOf, tasks } from '../../../design/assistant/method';
+/** What the editor adds to the prompt that investigates a finding: its evidence and code excerpts. */
 import { quotedCode, quoteForPrompt } from '../../../design/assistant/quote';
 import { type EvidencePlace, type InvestigationSubject, suspicionRule } from './subjects';
 
@@ -20,10 +19,10 @@ const twoNodesRuns: ReadonlyMap<string, string> = new Map([
 
 const promptLimits = { subjects: 3, lines: 60, excerpts: 5 };
 
-export async function promptFor(subjects: readonly InvestigationSubject[], files: PromptFiles): Promise<string> {
+export async function investigationFacts(subjects: readonly InvestigationSubject[], files: PromptFiles): Promise<string> {
   const parts = await Promise.all(subjects.slice(0, promptLimits.subjects).map((subject) => describeSubject(subject, files)));
   if (subjects.length > parts.length) parts.push(`These are the first ${parts.length} of ${subjects.length}.`);
-  return promptOf(tasks.investigate, parts.join('\n\n'));
+  return parts.join('\n\n');
 }
 
 async function describeSubject(subject: InvestigationSubject, files: PromptFiles): Promise<string> {

@@ -6,7 +6,9 @@ import {
   Diagnostic,
   DiagnosticSeverity,
   Disposable,
+  Hover,
   languages,
+  MarkdownString,
   Range,
   type TextDocument,
   type TextDocumentChangeEvent,
@@ -17,9 +19,12 @@ import { hasChat } from '../chat/availability';
 import { investigateCommand } from '../chat/investigate';
 import { subjectOfSuspicion } from '../chat/subjects';
 import { movedLine } from '../ui/moved-line';
+import { suspicionMarkdown } from './hover';
 import type { Suspicion } from './input';
 
 const dismissCommand = '_netsplit.dismissSuspicion';
+const reproduceCommand = '_netsplit.reproduceSuspicion';
+const reproduceTitle = 'Reproduce with the assistant';
 
 interface Mark {
   readonly id: number;
@@ -80,6 +85,21 @@ export function createSuspicionSquiggles(): SuspicionSquiggles {
         marksOf(uri).filter((mark) => mark.id !== id),
       ),
     ),
+    commands.registerCommand(reproduceCommand, (id: number) => {
+      const subjects = [...marksByFile].flatMap(([uri, marks]) =>
+        marks.flatMap((mark) => (mark.id === id ? subjectOfSuspicion(uri, { ...mark.suspicion, line: mark.range.start.line + 1 }) : [])),
+      );
+      return subjects.length > 0 && commands.executeCommand(investigateCommand, subjects);
+    }),
+    languages.registerHoverProvider(
+      { pattern: '**' },
+      {
+        provideHover({ uri }, position) {
+          const marks = marksOf(uri).filter(({ range }) => range.contains(position));
+          return marks[0] && new Hover(marks.flatMap(hoverPartsOf), marks[0].range);
+        },
+      },
+    ),
     languages.registerCodeActionsProvider(
       { pattern: '**' },
       {
@@ -120,10 +140,17 @@ function codeRangeAt(document: TextDocument, line: number): Range {
   return new Range(line, text.length - text.trimStart().length, line, text.trimEnd().length);
 }
 
-/** The assistant's words go only into the message, which VS Code shows as plain text. */
-function diagnosticOf({ suspicion: { title, steps, fix }, range }: Mark): Diagnostic {
-  const message = `Suspected by the assistant, not reproduced: ${title}\nSteps: ${steps}\nSuggested fix: ${fix}`;
+/** VS Code shows a message as plain text. */
+function diagnosticOf({ suspicion: { title }, range }: Mark): Diagnostic {
+  const message = `Suspected, not reproduced: ${title}`;
   return Object.assign(new Diagnostic(range, message, DiagnosticSeverity.Warning), { source: 'netsplit assistant' });
+}
+
+/** Only the link's part is trusted, and it has none of the assistant's words. */
+function hoverPartsOf({ id, suspicion }: Mark): MarkdownString[] {
+  const link = new MarkdownString(`[${reproduceTitle}](command:${reproduceCommand}?${encodeURIComponent(`[${id}]`)})`);
+  link.isTrusted = { enabledCommands: [reproduceCommand] };
+  return [new MarkdownString(suspicionMarkdown(suspicion)), ...(hasChat() ? [link] : [])];
 }
 
 function actionsOf(uri: Uri, mark: Mark): readonly CodeAction[] {
@@ -132,9 +159,5 @@ function actionsOf(uri: Uri, mark: Mark): readonly CodeAction[] {
       diagnostics: [diagnosticOf(mark)],
       command: { title, command, arguments: given },
     });
-  const subject = subjectOfSuspicion(uri.toString(), { ...mark.suspicion, line: mark.range.start.line + 1 });
-  return [
-    ...(hasChat() ? [actionOf('Reproduce with the assistant', investigateCommand, [subject])] : []),
-    actionOf('Dismiss', dismissCommand, uri, mark.id),
-  ];
+  return [...(hasChat() ? [actionOf(reproduceTitle, reproduceCommand, mark.id)] : []), actionOf('Dismiss', dismissCommand, uri, mark.id)];
 }

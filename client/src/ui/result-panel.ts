@@ -4,7 +4,7 @@ import { createOutbox, isAcknowledgement, type Outbox } from '../../webview/deli
 import type { PageKind } from '../../webview/html';
 import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../../webview/messages';
 import { hasChat, onDidChangeChat } from '../chat/availability';
-import { openInChat, panelSubjectProviders } from '../chat/investigate';
+import { investigateCommand, panelSubjectProviders } from '../chat/investigate';
 import type { InvestigationSubject } from '../chat/subjects';
 import { showOutcome } from './outcome';
 import { columnBeside, copyToClipboard, loadPage } from './panels';
@@ -64,7 +64,7 @@ export function createResultPanel<Shown>(
     if (isAcknowledgement(message)) return outbox.acknowledge(message);
     if (isRecord(message) && message.type === 'cancel-run') return cancelRun?.();
     if (isRecord(message) && message.type === 'show-output') return commands.executeCommand('testing.showMostRecentOutput');
-    if (isRecord(message) && message.type === 'ask-assistant') return openInChat(subjects());
+    if (isRecord(message) && message.type === 'ask-assistant') return commands.executeCommand(investigateCommand, subjects());
     if (isVerdictRequest(message)) return onVerdictRequest?.(message, columnBeside(panel));
     if (!isToExtension(message)) return shown === undefined ? undefined : act(message, shown, columnBeside(panel));
     if (message.type === 'ready') {

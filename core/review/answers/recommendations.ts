@@ -36,7 +36,7 @@ function briefOf({ cluster, parts }: ReviewFacts, { causes, others, minor }: Sor
     minor.length > 0
       ? `The rules report only ${countWithNoun(minor.length, 'informational finding')}, which \`netsplit review --evidence\` lists.`
       : 'The enabled rules report nothing in the reviewed code.';
-  const rest = causes.length + others.length > 0 ? 'Read `netsplit check`’s findings.' : unlisted;
+  const rest = causes.length + others.length > 0 ? 'Run `netsplit check`.' : unlisted;
   const election = causes.find(({ rule }) => /^(?:election|quorum|leader)-/.test(rule));
   if (election) return { text: `${rest} Prevent split brain with Raft or a Postgres lock.`, at: [placeOf(election)] };
   if (cluster.evidence !== 'signs') return { text: rest };

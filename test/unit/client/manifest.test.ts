@@ -62,10 +62,10 @@ test('the icon is a small PNG of 256 by 256 pixels', () => {
   assert.ok(existsSync(manifest.icon.replace(/png$/, 'svg')));
 });
 
-test('the extension activates only for Elixir, notebook, race or drill files and its own webviews, and supports untrusted and virtual workspaces', () => {
+test('the extension activates only for a Mix project, for Elixir, notebook, race or drill files and its own webviews, and supports untrusted and virtual workspaces', () => {
   assert.ok(
     manifest.activationEvents.every((event) =>
-      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
+      /^(onLanguage:elixir|workspaceContains:mix\.exs|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
         event,
       ),
     ),
@@ -103,10 +103,10 @@ const inEmptyWindow = commands.filter(
     !enablement.startsWith('editorLangId') && !menus.commandPalette?.some((entry) => entry.command === command),
 );
 
-test('with no file open, the palette has at most eleven entries', () => {
+test('outside an Elixir project, the palette has at most eleven entries', () => {
   for (const { when = '' } of menus.commandPalette ?? [])
     for (const alternative of when.split(' || '))
-      assert.match(alternative, /^false$|editorLangId|activeWebviewPanelId|netsplit\.hasProposedChanges/);
+      assert.match(alternative, /^false$|editorLangId|activeWebviewPanelId|netsplit\.active|netsplit\.hasProposedChanges/);
   assert.ok(inEmptyWindow.length <= 11, inEmptyWindow.map(({ title }) => title).join('\n'));
 });
 

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { createExtractor } from '../../../../core/elixir/extract';
 import { documentOf } from '../../../../core/review/document';
 import { answersMarkdown, reviewMarkdown } from '../../../../core/review/markdown';
+import { withActionsFirst } from '../../../../core/review/reading-list';
 import { type Review, reviewProject } from '../../../../core/review/review';
 import { parsedProject } from '../../../support/project';
 
@@ -60,6 +61,15 @@ test('the settings of discovery and remote calls rank above rows, and tests and 
   assert.deepEqual(
     readingList.map(({ path }) => path),
     ['config/config.exs', 'lib/b.ex', 'lib/a.ex'],
+  );
+});
+
+test('the files of the actions come first, also one that the ranking lacks', () => {
+  const ranked = ['a', 'b', 'c'].map((path) => ({ path, reason: 'Ranked' }));
+  const actions = ['z', 'c', 'z'].map((path, index) => ({ title: `Action ${index}`, fix: 'Fix.', at: { path, line: 1 } }));
+  assert.deepEqual(
+    withActionsFirst(ranked, actions).map(({ path, reason }) => `${path}: ${reason}`),
+    ['z: Action 0', 'c: Ranked', 'a: Ranked', 'b: Ranked'],
   );
 });
 

@@ -213,12 +213,11 @@ test('a CRDT is said to merge only if its neighbours are set', () => {
 
 test('the review proposes a drill only if it found a component to test', () => {
   const actions = (body: string) =>
-    review({ 'mix.exs': mix('{:libcluster, "~> 3.3"}'), 'lib/a.ex': `defmodule A do\n${body}\nend\n` }).actions.map(({ at, command }) => [
-      at.line,
-      command,
-    ]);
+    review({ 'mix.exs': mix('{:libcluster, "~> 3.3"}'), 'lib/a.ex': `defmodule A do\n${body}\nend\n` }).actions.map(
+      ({ at, fix, command }) => [at.line, command ?? /`netsplit drill[^`]*` and `steps`/.exec(fix)?.[0]],
+    );
   assert.deepEqual(actions(''), []);
-  assert.deepEqual(actions('def f, do: :global.register_name(:a, self())'), [[2, 'netsplit drill --explore --scenario cut']]);
+  assert.deepEqual(actions('def f, do: :global.register_name(:a, self())'), [[2, '`netsplit drill` and `steps`']]);
   assert.doesNotMatch(textOf({}), /Partisan/);
 });
 

@@ -10,7 +10,7 @@ import { lexer } from 'marked';
 import { parse } from 'yaml';
 import { instructions, registerPrompts } from '../../../../cli/src/assistant/prompts';
 import { mask } from '../../../../core/text/mask';
-import { fileReviewPrompt, promptFiles, promptOf, skillMarkdown, skillPaths, tasks } from '../../../../design/assistant/method';
+import { editorPromptOf, promptFiles, promptOf, skillMarkdown, skillPaths, tasks } from '../../../../design/assistant/method';
 import { quotedCode, quoteForPrompt } from '../../../../design/assistant/quote';
 
 const frontMatterOf = (text: string): Record<string, string> => parse(/^---\n(.*?)\n---\n/s.exec(text)?.[1] ?? assert.fail(text));
@@ -27,19 +27,26 @@ test('the skill follows the Agent Skills format', () => {
 test('the manifest contributes each prompt file, and none has a variable or a reference that VS Code would resolve', () => {
   const expected = promptFiles().map(([name, text]) => {
     assert.equal(path.basename(name, '.prompt.md'), frontMatterOf(text).name);
-    assert.ok(text.includes(instructions));
     assert.doesNotMatch(text, /\$\{|\s[#@]\w|\]\(/);
     return { ...frontMatterOf(text), path: `./client/prompts/${name}` };
   });
   assert.deepEqual(JSON.parse(readFileSync('package.json', 'utf8')).contributes.chatPromptFiles, expected);
 });
 
-test('the skill and both review prompts teach the same method for a file, and only the editor’s names its tool', () => {
-  const method = fileReviewPrompt('', false).trim();
+test('each prompt file has only the sections that its task needs', () => {
+  assert.deepEqual(
+    promptFiles().map(([, text]) => text.match(/(?<=^## ).+/gm)?.join(', ')),
+    ['Tools, Method, Run, Reproduce, Fix', 'Read the code, Underline', 'Tools, Method, Run, Reproduce'],
+  );
+});
+
+test('the skill and both review prompts take the change unless files are named, and only the editor’s names its tool', () => {
+  const parts = editorPromptOf('review', '', false).split('\n\n');
   const inEditor = new Map(promptFiles()).get('netsplit-review.prompt.md') ?? '';
   const { name } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.languageModelTools[0];
   for (const text of [skillMarkdown(), promptOf(tasks.review), inEditor]) {
-    assert.ok(text.includes(method) && text.includes('one file at a time'));
+    for (const part of parts) assert.ok(text.includes(part), part);
+    assert.match(text, /If the user names files.*Otherwise\stake their change.*merge base/s);
     assert.equal(text.includes(name), text === inEditor);
   }
 });
