@@ -71,6 +71,13 @@ test('the default tools are read-only, and each description says in at most 40 w
   }
 });
 
+test('check answers as the manual shows', async (t) => {
+  const source = 'defmodule Vote do\n  def won?(acks, cluster_size), do: length(acks) >= div(cluster_size, 2)\nend\n';
+  const { text } = await (await connect(t, directory(t, { 'lib/vote.ex': source }))).call('check');
+  const [shown = assert.fail()] = /^lib\/vote\.ex.*\n.*/m.exec(readFileSync('docs/assistant.md', 'utf8')) ?? [];
+  for (const part of shown.split('…')) assert.ok(text.includes(part), `${part}\n\n${text}`);
+});
+
 test('check hides findings in the baseline named by .netsplit.json, and counts them', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsedSource, '.netsplit.json': '{ "baseline": "known.json" }' });
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });

@@ -1,6 +1,6 @@
 /** Tests how calls with `wait` share a run. test/lab/mcp.test.ts does so with real nodes. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { toolInputSchemas } from '../../cli/src/assistant/arguments';
@@ -30,7 +30,8 @@ function open(t: TestContext, hasGit = true) {
 test('later calls wait for the same run, whose result is given once', async (t) => {
   const { call, started } = open(t);
   assert.match(await call(), /^Still running, after \d+ s: Compiling/);
-  await call();
+  const [, advice = assert.fail()] = (await call()).split('\n');
+  assert.ok(readFileSync('docs/assistant.md', 'utf8').includes(advice), advice);
   started[0]?.finish('first');
   assert.equal(await call({ wait: undefined }), 'first');
   assert.match(await call(), /^Still running/);

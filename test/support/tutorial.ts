@@ -18,8 +18,8 @@ export async function followTutorial(env: Env, replaces: (command: string, cwd: 
   assertSucceeds('mix archive.install --force netsplit.ez', cwd, env);
 
   const ran: string[] = [];
-  // This step has a project of its own: test/hex/snippet-cluster.test.ts follows it.
-  const page = readFileSync('docs/tutorial.md', 'utf8').replace(/^## \d+\. Start three nodes.*?(?=^## )/ms, '');
+  // The cluster has a project of its own, which test/hex/snippet-cluster.test.ts follows. The review needs an assistant.
+  const page = readFileSync('docs/tutorial.md', 'utf8').replace(/^## \d+\. (?:Start three nodes|Review a change).*?(?=^## )/gms, '');
   const [, snippetFile = ''] = /create `(\S+)`/.exec(page) ?? [];
   const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)\n```$/gm)];
   for (const [index, [, language, text = '']] of blocks.entries()) {

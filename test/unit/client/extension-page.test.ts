@@ -52,7 +52,10 @@ test('the extension page does not mention npm or npx', () => {
 });
 
 test('the commands, settings, rules and snippets that the page names exist', () => {
-  const hidden = contributes.menus.commandPalette.map(({ command }: { command: string }) => command);
+  const inElixirProject = 'netsplit.active && workspaceFolderCount > 0';
+  const hidden = contributes.menus.commandPalette.flatMap(({ command, when }: { command: string; when: string }) =>
+    when === inElixirProject ? [] : command,
+  );
   const titles = contributes.commands
     .filter(({ command }: { command: string }) => !hidden.includes(command))
     .map(({ title }: { title: string }) => title);
