@@ -42,9 +42,9 @@ const missingTools = [
     advice: 'For the tests in VS Code install Chromium, or say in CHROMIUM_PATH where it is.',
   },
   {
-    reason: canRunEditor && editor.direnvMissing(),
-    packages: ['direnv'],
-    advice: 'For the tests in VS Code install direnv: https://direnv.net.',
+    reason: canRunEditor && (editor.direnvMissing() ?? editor.ipMissing()),
+    packages: ['direnv', 'iproute2'],
+    advice: 'For the tests in VS Code install iproute2, and direnv: https://direnv.net.',
   },
   {
     reason: redis.redisMissing(),

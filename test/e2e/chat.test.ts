@@ -1,13 +1,15 @@
-/** Tests the prompts that are passed to VS Code's chat, and the suspicions that come back. Needs its own window, with chat enabled. */
+/** Goes from a change to a failing drill in VS Code's real chat, with a scripted model and no network. Needs its own window. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { shortMethod } from '../../design/assistant/method';
 import { labEnv, writeProject } from '../support/lab';
 import { designPage as shown } from './design-window';
-import { packageToolCaller } from './host/tool-caller';
+import { type ModelRequest, packageScriptedModel, type Script } from './host/scripted-model';
 import { dialog, expand, labTimeout, runItem } from './testing-view';
-import { folder, install, story, workbench } from './window';
+import { folder, install, profile, story, workbench } from './window';
+import { withRetries } from './workbench';
 
 const title = 'Investigate with the assistant';
 
@@ -20,40 +22,57 @@ const gossip = `defmodule Gossip do
 end
 `;
 
-const mailer = `defmodule Mailer do
-  def remind(user) do
-    deliver(user)
-  end
-
-  defp deliver(user), do: user
-end
-`;
+/** The story is the manual's example. */
+const manual = readFileSync('docs/assistant.md', 'utf8');
+const blocksOf = (language: string) => manual.match(new RegExp(`(?<=^\`{3}${language}\\n)[^]*?(?=^\`{3}$)`, 'gm')) ?? [];
+const [mailer = '', drill = ''] = blocksOf('elixir');
+const [slashCommand = '', , drillFailure = ''] = blocksOf('text');
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
+const env = { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS };
 
 const step = story('chat', {
-  settings: { 'chat.disableAIFeatures': false, 'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } },
+  settings: { 'chat.disableAIFeatures': false, 'netsplit.race.env': env, 'netsplit.drill.env': env },
   viewport: { width: 1800, height: 950 },
   empty: true,
+  withChat: true,
   async prepare() {
-    await install(packageToolCaller);
+    await install(packageScriptedModel);
+    writeProject({ 'User/chatLanguageModels.json': '[{ "name": "Scripted", "vendor": "scripted" }]' }, profile.userData);
     cpSync('examples/polls', folder, { recursive: true });
-    writeProject({ 'lib/gossip.ex': gossip, 'lib/mailer.ex': mailer, '../outside.ex': mailer, '.vscode/settings.json': '{}' }, folder);
+    writeProject({ 'lib/gossip.ex': gossip, '../outside.ex': mailer, '.vscode/settings.json': '{}' }, folder);
+    const commit = 'git init -q && git add . && git -c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm a';
+    execFileSync('sh', ['-c', commit], { cwd: folder });
   },
 });
 
-const input = () => workbench.page.locator('.interactive-input-part .monaco-editor:visible').first();
+const chat = () => workbench.page.locator('.interactive-input-part');
+const input = () => chat().locator('.monaco-editor:visible').first();
+const filled = () => input().locator('.view-line').nth(1);
+const response = () => workbench.page.locator('.interactive-response');
 const clipboard = () => workbench.page.evaluate<string>('navigator.clipboard.readText()');
 
 /** Reads and clears the chat input by cutting it to the clipboard, because only its visible lines are in the DOM. */
 async function takeChatInput(): Promise<string> {
-  await input().locator('.view-line').nth(3).waitFor();
+  await filled().waitFor();
   await input().click();
-  await workbench.picture('chat');
   for (const key of ['Control+a', 'Control+x']) await workbench.page.keyboard.press(key);
-  await input().locator('.view-line').nth(3).waitFor({ state: 'detached' });
-  assert.equal(await workbench.page.locator('.interactive-request').count(), 0);
+  await filled().waitFor({ state: 'detached' });
   return clipboard();
+}
+
+let replies = 0;
+
+/** Sends the chat's input, and returns the model's last request once it has made these calls and replied. */
+async function send(calls: Script['calls'], meanwhile?: () => Promise<void>): Promise<ModelRequest> {
+  const script: Script = { calls, reply: `Reply ${++replies}` };
+  writeFileSync(path.join(folder, '../script.json'), JSON.stringify(script));
+  await filled().waitFor();
+  await input().click();
+  await workbench.page.keyboard.press('Enter');
+  await meanwhile?.();
+  await response().getByText(script.reply).waitFor(labTimeout);
+  return JSON.parse(readFileSync(path.join(folder, '../request.json'), 'utf8'));
 }
 
 async function goToFinding(file: string): Promise<void> {
@@ -81,84 +100,114 @@ async function assertNotOffered(file: string): Promise<void> {
   await workbench.page.keyboard.press('Escape');
 }
 
-let prompt = '';
-
-step('the light bulb prefills the chat with the finding, masked code and investigation method, without sending', async () => {
-  await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await goToFinding('gossip.ex');
-  await workbench.quickFix(title);
-  prompt = await takeChatInput();
-  for (const part of ['lib/gossip.ex:5: [unsafe-binary-to-term]', '````elixir', ':erlang.binary_to_term(packet)', shortMethod])
-    assert.ok(prompt.includes(part), prompt);
-  assert.doesNotMatch(prompt, /hunter2|\s[#@]\w/);
-});
-
-let calls = 0;
-
-/** Calls the tool through `lm.invokeTool`, once for each input, and returns its results. */
-async function mark(...inputs: readonly unknown[]): Promise<string[]> {
-  const file = path.join(folder, '../call.json');
-  writeFileSync(file, JSON.stringify({ id: ++calls, tool: 'netsplit_mark_suspicions', inputs }));
-  await workbench.run('Tests: Call the Tool');
-  await workbench.page.locator('.part.statusbar').getByText(`Answered ${calls}`).waitFor();
-  return JSON.parse(readFileSync(file, 'utf8'));
-}
-
-const markup = '**Twice** [run](command:workbench.action.closeAllEditors) <b>a</b>';
-const serious = { line: 2, quote: 'deliver(user)', rating: 'serious', title: markup, steps: 'Each node sends.', fix: 'Use one job.' };
+const markup = '**Twice** [run](command:workbench.action.closeAllEditors) https://a.example <b>a</b>';
+const serious = { line: 2, quote: 'deliver(user)', rating: 'serious', title: markup, steps: `Each node sends. ${markup}`, fix: 'One job.' };
 const minor = { ...serious, line: 1, quote: 'defmodule Mailer do', rating: 'minor' };
 const suspected = { path: 'lib/mailer.ex', suspicions: [serious, minor] };
+const marking = (...inputs: readonly unknown[]): Script['calls'] => inputs.map((each) => ['netsplit_mark_suspicions', each]);
 const squiggle = () => workbench.underlined('warning');
 const suspicionAt = (line: number) => workbench.problems().filter({ hasText: new RegExp(`Suspected.*Ln ${line},`, 's') });
 
-step('Review This File saves the file, and prefills the chat with the method and the path, without sending', async () => {
-  await workbench.open('mailer.ex');
-  await workbench.page.keyboard.press('Control+End');
-  await workbench.page.keyboard.type('# ');
-  await workbench.page.locator('.tab.active.dirty').waitFor();
-  await workbench.run('Netsplit: Review This File with the Assistant');
-  const text = await takeChatInput();
-  assert.match(text, /Try to refute.*\nlib\/mailer\.ex\n.*report nothing in it.*No child list.*netsplit_mark_suspicions/s);
-  assert.equal(readFileSync(path.join(folder, 'lib/mailer.ex'), 'utf8'), `${mailer}# `);
+step('without a change, Review My Changes says so, and offers the list, whose button passes all its files', async () => {
+  await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await workbench.page.getByRole('tab', { name: /^Source Control/ }).click();
+  await workbench.page.locator('.scm-view').hover();
+  await workbench.page.getByRole('button', { name: 'Review My Changes with the Assistant' }).click();
+  await workbench.messages().filter({ hasText: 'Nothing is uncommitted' }).getByRole('button', { name: 'List the Files' }).click();
+  await shown().getByRole('link', { name: 'Review them with the assistant' }).click();
+  await workbench.picture('chat list');
+  assert.match(await takeChatInput(), /^\/netsplit-review Review these files.*\nlib\/gossip\.ex\n.*lib\/polls\/tally\.ex\n/s);
+  await workbench.run('View: Close All Editors');
 });
 
-step('the tool underlines a serious suspicion as plain text, and a wrong call changes nothing', async () => {
-  await workbench.open('mailer.ex');
-  const outside = ['../outside.ex', path.join(folder, '../outside.ex'), `${folder}/../outside.ex`, 'lib/absent.ex'];
-  const [absolute = '', marked = '', falseQuote = '', ...refused] = await mark(
-    { path: path.join(folder, 'lib/mailer.ex'), suspicions: [{ ...minor, rating: 'serious' }] },
-    suspected,
-    { ...suspected, suspicions: [{ ...serious, quote: 'Repo.insert(user)' }] },
-    ...outside.map((each) => ({ ...suspected, path: each })),
+step('Review My Changes leaves Ask mode and sends nothing; once sent, a serious suspicion is underlined', async () => {
+  // This enables the chat for a model of the user's own.
+  await chat().getByText('Scripted').click();
+  await workbench.page.getByText(/^Manage Models/).click();
+  await workbench.page.getByRole('button', { name: 'Add Models' }).waitFor();
+  await workbench.page.keyboard.press('Escape');
+  await chat().getByText('Set BYOK utility models').waitFor();
+  // The chat's extension adds Ask some time after it starts, and an open menu does not change.
+  await withRetries(
+    async (timeout) => {
+      await chat().getByText('Agent', { exact: true }).click();
+      await workbench.page.locator('.action-widget').getByText('Ask', { exact: true }).click({ timeout });
+    },
+    () => workbench.page.keyboard.press('Escape'),
   );
-  assert.match(absolute, /^Underlined at line 1\./);
-  assert.match(marked, /^Underlined at line 3\./);
-  assert.match(falseQuote, /^Nothing was marked.*Suspicion 1: `quote` is not in the file/s);
-  for (const result of refused) assert.match(result, /no text file in the workspace/);
-  await workbench.point(squiggle(), workbench.hover().getByText(`Suspected by the assistant, not reproduced: ${markup}`));
-  assert.equal(await workbench.hover().locator('.marker').locator('a, b, strong').count(), 0);
+  await chat().getByText('Ask', { exact: true }).waitFor();
+  writeProject({ 'lib/mailer.ex': mailer }, folder);
+  await workbench.run('Netsplit: Review My Changes');
+  await filled().waitFor();
+  assert.equal(await workbench.page.locator('.interactive-request').count(), 0);
+  const outside = ['../outside.ex', `${folder}/../outside.ex`, 'lib/absent.ex'];
+  const { text, tools, results } = await send(
+    marking(
+      { path: path.join(folder, 'lib/mailer.ex'), suspicions: [{ ...minor, rating: 'serious' }] },
+      suspected,
+      { ...suspected, suspicions: [{ ...serious, quote: 'Repo.insert(user)' }] },
+      ...outside.map((each) => ({ ...suspected, path: each })),
+    ),
+  );
+  for (const part of ['Try to refute', slashCommand.replace('/netsplit-review', '').trim()]) assert.ok(text.includes(part), part);
+  assert.ok(tools.includes('mcp_netsplit_check') && !tools.includes('mcp_netsplit_drill'), tools.join());
+  const expected = [/^Underlined at line 1\./, /^Underlined at line 3\./, /^Nothing was marked.*`quote` is not in the file/s];
+  for (const [index, result] of [...expected, ...outside.map(() => /no text file in the workspace/)].entries())
+    assert.match(results[index] ?? '', result);
+});
+
+step('the light bulb prefills the chat with the finding and masked code; after a refusal, the assistant only writes the file', async () => {
+  await goToFinding('gossip.ex');
+  await workbench.quickFix(title);
+  assert.match(await dialog().innerText(), /no sandbox.*all trusted workspaces/s);
+  await dialog().getByRole('button', { name: 'Only Write the File' }).click();
+  const prompt = await takeChatInput();
+  assert.match(prompt, /^\/netsplit-investigate .*lib\/gossip\.ex:5: \[unsafe-binary-to-term].*````elixir.*Run nothing.*Testing view\.$/s);
+  assert.doesNotMatch(prompt, /hunter2|\s[#@]\w|## Method/);
+  assert.doesNotMatch(readFileSync(path.join(profile.userData, 'User/settings.json'), 'utf8'), /allowRun/);
+});
+
+step('the hover has the assistant’s words as plain text, and its link leads through the consent to a drill that fails', async () => {
+  await workbench.open('mailer.ex');
+  const link = workbench.hover().getByText('Reproduce with the assistant');
+  await workbench.point(squiggle(), workbench.hover().getByText(`Suspected, not reproduced: ${markup}`), link);
+  await workbench.hover().getByText(serious.steps).waitFor();
+  assert.equal(await workbench.hover().locator('a[data-href], b').count(), 1);
   assert.equal(await workbench.editor.locator('.squiggly-warning').count(), 1);
   await workbench.picture('suspicion');
+  await link.click();
+  await dialog().getByRole('button', { name: 'Allow Runs' }).click();
+  const file = 'test/netsplit/mailer.drill.exs';
+  const { text, results } = await send(
+    [
+      ['create_file', { filePath: path.join(folder, file), content: drill }],
+      ['netsplit_drill', { files: [file], offline: true }],
+    ],
+    () => response().getByText('Allow in this Session').click(),
+  );
+  assert.match(text, /## Method.*An assistant suspects this bug.*lib\/mailer\.ex:3: \*\*Twice.*Steps: Each node sends\./s);
+  const result = results.at(-1) ?? '';
+  assert.match(result, /drill-assertion-fails/);
+  for (const part of drillFailure.split('…')) assert.ok(result.includes(part.trim()), `${part}\n\n${result}`);
 });
 
-step('a suspicion follows an edit above it, and its light bulb passes it to the investigation', async () => {
+step('a suspicion follows an edit above it, also into the investigation', async () => {
   await workbench.run('View: Focus Problems');
-  await suspicionAt(3).waitFor();
   await workbench.open('mailer.ex');
   for (const key of ['Control+Home', 'Enter']) await workbench.page.keyboard.press(key);
   await suspicionAt(4).click();
   await workbench.open('mailer.ex');
   await workbench.quickFix('Reproduce with the assistant');
-  assert.match(await takeChatInput(), /An assistant suspects this bug.*lib\/mailer\.ex:4: \*\*Twice.*Steps: Each node sends\..*## Method/s);
+  assert.match(await takeChatInput(), /lib\/mailer\.ex:4: \*\*Twice.*```$/s);
 });
 
-step('a suspicion goes when it is dismissed or its line changes, and stays if other lines change on disk', async () => {
+step('Review This File saves the file; a suspicion goes when it is dismissed or its line changes, but not with other lines', async () => {
   await workbench.open('mailer.ex');
   await workbench.quickFix('Dismiss');
   await squiggle().waitFor({ state: 'detached' });
-  await workbench.run('File: Save All Files');
-  await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
-  await mark(suspected);
+  await workbench.run('Netsplit: Review This File with the Assistant');
+  assert.match((await send(marking(suspected))).text, /Review this file.*\nlib\/mailer\.ex\n.*report nothing in it.*No child list/s);
+  assert.equal(readFileSync(path.join(folder, 'lib/mailer.ex'), 'utf8'), `\n${mailer}`);
   await suspicionAt(4).waitFor();
   writeProject({ 'lib/mailer.ex': `# a\n# b\n${mailer}# c\n` }, folder);
   await suspicionAt(5).click();
@@ -179,26 +228,19 @@ step('the failure page prefills the chat with the race file and its steps', asyn
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await shown().getByRole('button', { name: title }).click(labTimeout);
   const text = await takeChatInput();
-  assert.match(text, /tally\.ex:23: \[race-not-serializable].*polls\.race\.exs:3: Race: two votes at once.*tally\.ex:24: 6\. .*## Method/s);
+  assert.match(text, /tally\.ex:23: \[race-not-serializable].*polls\.race\.exs:3: Race: two votes at once.*tally\.ex:24: 6\. /s);
 });
 
-step('the prompt files are slash commands', async () => {
-  await workbench.page.keyboard.type('/netsplit');
-  for (const name of ['investigate', 'review', 'design'])
-    await workbench.page.locator('.suggest-widget:visible').getByText(`netsplit-${name}`).first().waitFor();
-  await workbench.page.keyboard.press('Escape');
-});
-
-step('with chat disabled the assistant is not offered, and the commands copy their prompts', async () => {
+step('with chat disabled the assistant is not offered, and the commands copy their whole prompts', async () => {
   writeProject({ '.vscode/settings.json': JSON.stringify({ 'chat.disableAIFeatures': true }) }, folder);
   await shown().getByRole('button', { name: title }).waitFor({ state: 'detached' });
   await workbench.run('View: Close All Editors');
   await assertNotOffered('gossip.ex');
   await workbench.run('Netsplit: Copy the Prompt');
   await workbench.messages().filter({ hasText: 'Copied the prompt for unsafe-binary-to-term' }).waitFor();
-  assert.equal(await clipboard(), prompt);
+  for (const part of ['lib/gossip.ex:5: [unsafe-binary-to-term]', shortMethod]) assert.ok((await clipboard()).includes(part), part);
   await workbench.run('Netsplit: Review This File with the Assistant');
   await workbench.messages().filter({ hasText: 'Copied the prompt. Paste it' }).waitFor();
-  assert.match(await clipboard(), /Try to refute.*Line 5: \[unsafe-binary-to-term\]/s);
+  assert.match(await clipboard(), /Line 5: \[unsafe-binary-to-term\].*Try to refute/s);
   assert.doesNotMatch(await clipboard(), /netsplit_mark_suspicions/);
 });

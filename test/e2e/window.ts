@@ -22,6 +22,8 @@ export interface StoryOptions {
   readonly empty?: true;
   /** Starts VS Code again. It can keep a closed document of an earlier story, and then refuses to save over the replaced file. */
   readonly newWindow?: true;
+  /** Loads the real chat, without a network. Only for the first story of a file. */
+  readonly withChat?: true;
   /** Changes the folder before the first step. */
   prepare?(): void | Promise<void>;
 }
@@ -33,7 +35,7 @@ const timeoutMs = 120_000;
 
 const scratch = scratchFolder();
 export const folder = path.join(scratch, 'inventory');
-const profile = createProfile(scratch);
+export const profile = createProfile(scratch);
 
 /** Assigned when the first step starts. */
 export let workbench: Workbench;
@@ -131,7 +133,7 @@ async function open(options: StoryOptions): Promise<void> {
   writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([resetKeybinding, saveAll, emptyPalette]));
   installed ??= installExtension(path.resolve('out/netsplit.vsix'), profile);
   await installed;
-  [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);
+  [server, browser] = await Promise.all([startServer({ profile, withChat: options.withChat === true }), startBrowser()]);
   const context = await browser.newContext({ viewport: options.viewport });
   context.setDefaultTimeout(timeoutMs);
   const page = await context.newPage();

@@ -50,7 +50,7 @@ export interface Workbench {
 }
 
 /** Calls `ask` up to four times, with growing timeouts. The first is short because VS Code often drops the first request. */
-async function withRetries(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
+export async function withRetries(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
   for (let times = 1; ; times++) {
     try {
       return await ask(2500 * times ** 2);

@@ -42,7 +42,6 @@ const sources = path.resolve('test/e2e/host');
 
 /** Extensions that come with VS Code, are large, and have nothing to do with Elixir or Markdown. */
 const unusedExtensions = [
-  'copilot',
   'mermaid-markdown-features',
   'microsoft-authentication',
   'ms-vscode.js-debug*',

@@ -1,4 +1,4 @@
-/** Checks the prerequisites of the browser tests: Chromium, direnv and the VS Code server. */
+/** Checks the prerequisites of the browser tests: Chromium, direnv, iproute2 and the VS Code server. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { isOnPath } from '../../support/machine/path';
@@ -23,12 +23,17 @@ export function findChromium(): string | undefined {
 export function missing(): string | undefined {
   const reason = unsupportedReason();
   if (reason) return reason;
-  return chromiumMissing() ?? direnvMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
+  return chromiumMissing() ?? direnvMissing() ?? ipMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
 }
 
 /** Returns a message if direnv is not installed, else undefined. */
 export function direnvMissing(): string | undefined {
   return isOnPath('direnv') ? undefined : 'there is no `direnv` on the PATH';
+}
+
+/** The real chat runs in a network namespace, whose loopback needs `ip`. */
+export function ipMissing(): string | undefined {
+  return isOnPath('ip') ? undefined : 'there is no `ip` on the PATH';
 }
 
 /** Returns a message if Chromium is not installed, else undefined. */

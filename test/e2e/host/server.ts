@@ -2,8 +2,10 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { type AddressInfo, connect, createServer, type Server as Listener } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { pipeline } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findInstallation, type Installation } from './install';
@@ -20,6 +22,8 @@ export interface StartOptions {
   readonly forExtensionTests?: boolean;
   /** Enables workspace trust, so that folders start untrusted. */
   readonly asksForTrust?: boolean;
+  /** Loads the real chat. It has outside addresses built in, so the server then runs in a network namespace with only loopback. */
+  readonly withChat?: boolean;
 }
 
 export interface Server {
@@ -46,6 +50,11 @@ const builtIns = [
   ...['theme-defaults', 'theme-modern-icons', 'theme-seti'],
 ];
 
+const chatBuiltIns = ['copilot', 'github-authentication', 'git', 'git-base'];
+
+/** Runs the command that follows it without a network. */
+const withoutNetwork = ['unshare', '--net', '--map-root-user', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+
 /** Less garbage collection. The extension host inherits these flags. */
 const v8Flags = ['--single-threaded-gc', '--no-memory-reducer', '--min-semi-space-size=16', '--initial-old-space-size=256'];
 
@@ -58,31 +67,38 @@ export function scratchFolder(): string {
 }
 
 /** Starts the server and waits until it listens. Rejects with its output if it exits or times out. */
-export async function startServer({ profile, forExtensionTests = false, asksForTrust = false }: StartOptions): Promise<Server> {
+export async function startServer({ profile, forExtensionTests, asksForTrust, withChat }: StartOptions): Promise<Server> {
   const { node, server } = installation();
   const scratch = scratchFolder();
   mkdirSync(profile.extensions, { recursive: true });
-  const args = [
+  const socket = path.join(scratch, 'server.sock');
+  const [program = '', ...args] = [
+    ...(withChat ? withoutNetwork : []),
+    node,
     ...v8Flags,
     ...['--require', path.resolve('test/e2e/host/parent-watch.cjs'), server],
-    ...['--host', '127.0.0.1', '--port', '0', '--without-connection-token', '--accept-server-license-terms'],
+    ...(withChat ? ['--socket-path', socket] : ['--host', '127.0.0.1', '--port', '0']),
+    ...['--without-connection-token', '--accept-server-license-terms'],
     ...['--server-data-dir', path.join(scratch, 'server'), '--user-data-dir', profile.userData, '--extensions-dir', profile.extensions],
-    ...['--builtin-extensions-dir', linkBuiltIns(server, path.join(scratch, 'built-in'))],
+    ...['--builtin-extensions-dir', linkBuiltIns(server, path.join(scratch, 'built-in'), [...builtIns, ...(withChat ? chatBuiltIns : [])])],
     ...['--disable-telemetry', '--disable-experiments', '--disable-getting-started-override'],
     ...(asksForTrust ? [] : ['--disable-workspace-trust']),
     ...['--force-disable-user-env', '--disable-file-downloads', '--disable-websocket-compression'],
     ...(forExtensionTests ? ['--enable-smoke-test-driver'] : []),
   ];
   // `detached` creates a process group, so the extension host and language servers can be killed with the server.
-  const child = spawn(node, args, { cwd: scratch, env: environment(scratch), stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  const child = spawn(program, args, { cwd: scratch, env: environment(scratch), stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  const relay = withChat ? await relayTo(socket) : undefined;
   const stop = async () => {
+    relay?.close();
     await endGroup(child);
     rmSync(scratch, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
   };
   try {
-    const port = await listeningPort(child, () => output);
+    const address = await listeningAddress(child, () => output);
+    const port = relay ? (relay.address() as AddressInfo).port : address;
     return { origin: `http://127.0.0.1:${port}`, output: () => output, stop };
   } catch (error) {
     await stop();
@@ -119,9 +135,16 @@ export function remoteUri({ origin }: Server, file: string): string {
   return `vscode-remote://${new URL(origin).host}${encodeURI(file)}`;
 }
 
-function linkBuiltIns(server: string, folder: string): string {
+/** Lets the browser reach a server in another network namespace. */
+async function relayTo(socket: string): Promise<Listener> {
+  const relay = createServer({ noDelay: true }, (client) => pipeline(client, connect(socket), client, () => undefined));
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  return relay;
+}
+
+function linkBuiltIns(server: string, folder: string, names: readonly string[]): string {
   mkdirSync(folder);
-  for (const name of builtIns) symlinkSync(path.resolve(server, '../../extensions', name), path.join(folder, name));
+  for (const name of names) symlinkSync(path.resolve(server, '../../extensions', name), path.join(folder, name));
   return folder;
 }
 
@@ -138,15 +161,16 @@ function environment(scratch: string): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(own), EXTENSIONS_GALLERY: '{}', XDG_RUNTIME_DIR: scratch };
 }
 
-async function listeningPort(child: ChildProcess, output: () => string): Promise<number> {
+/** Returns the port, or the socket's path. */
+async function listeningAddress(child: ChildProcess, output: () => string): Promise<string> {
   const silence = AbortSignal.timeout(startLimit);
   const ended = new AbortController();
   child.once('exit', () => ended.abort());
   const signal = AbortSignal.any([silence, ended.signal]);
   try {
     for (;;) {
-      const port = /Extension host agent listening on (\d+)/.exec(output())?.[1];
-      if (port !== undefined) return Number(port);
+      const address = /Extension host agent listening on (\S+)/.exec(output())?.[1];
+      if (address !== undefined) return address;
       await once(child.stdout ?? child, 'data', { signal });
     }
   } catch {
