@@ -57,9 +57,9 @@ defmodule MyApp.Thing do
   @doc """
   Creates the schema and the table on the configured nodes: `:ok` or `{:error, reason}`.
 
-  Call it again after a node has lost its disk: it reports that the table exists, and copies it.
-  Until another node has loaded the table, it returns `{:error, :not_loaded}`. After an error, it
-  stops Mnesia on the nodes that it reaches and that have no tables.
+  Call it again for a node that is new or has lost its disk: it reports that the table exists, and
+  copies it. Until every replica has loaded the table, it returns `{:error, :not_loaded}`. After an
+  error, it stops Mnesia on the nodes that it reaches and that have no tables.
   """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
@@ -69,6 +69,8 @@ defmodule MyApp.Thing do
          :ok <- join(nodes),
          # Mnesia starts with its schema in memory. If this fails, so does the next step.
          Enum.each(nodes, &:mnesia.change_table_copy_type(:schema, &1, :disc_copies)),
+         # For a node that is new to the list. It fails for a replica, and before the table exists.
+         Enum.each(nodes, &:mnesia.add_table_copy(@table, &1, :disc_copies)),
          {:atomic, :ok} <- :mnesia.create_table(@table, options) do
       confirmed?()
       :ok
@@ -96,8 +98,8 @@ defmodule MyApp.Thing do
   defp new_or_loaded(nodes) do
     holders = Enum.filter(nodes, &stored?/1)
     sources = :erpc.multicall(holders, :mnesia, :table_info, [@table, :where_to_read], @timeout)
-    loaded? = Enum.any?(holders, &({:ok, &1} in sources))
-    if holders == [] or loaded?, do: :ok, else: {:error, :not_loaded}
+    # A new disk vouches for every replica, so none of them may be stale.
+    if Enum.all?(holders, &({:ok, &1} in sources)), do: :ok, else: {:error, :not_loaded}
   catch
     _kind, _unreachable -> {:error, :mnesia_not_started}
   end

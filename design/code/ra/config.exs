@@ -30,3 +30,6 @@ if config_env() in [:dev, :test] do
 else
   config :my_app, MyApp.Thing.Raft, nodes: [:my_app@a, :my_app@b, :my_app@c]
 end
+
+# Only in development may a node without members form a group of one.
+config :my_app, MyApp.Thing.Raft, development: config_env() in [:dev, :test]

@@ -44,8 +44,8 @@ defmodule MyApp.Thing.Group do
       if Enum.uniq(logs) == [{:ok, :undefined}] do
         with {:ok, _all, []} = formed <- :ra.start_cluster(:default, name, @machine, servers) do
           save(members)
-          # A new group takes a moment to agree on its machine version.
-          on_leader(group, 5_000, fn _leader, upgraded? -> upgraded? && {:ok, :ok} end)
+          # Waits until the members agree on a machine version. `change/3` need not know this.
+          command(group, {Machine, :repeatable, :formed}, :formed, 6)
           formed
         end
       else
@@ -75,6 +75,9 @@ defmodule MyApp.Thing.Group do
   end
 
   defp submit(leader, false, id, command) do
+    # On version 0, each member recognises a retry by itself, so all must remember the same ids.
+    id = with {Machine, :repeatable, unique} <- id, do: unique
+
     with true <- is_tuple(command) and {elem(command, 0), tuple_size(command)} in @version_0,
          {:ok, reply, _leader} <- :ra.process_command(leader, {:once, id, command}, @attempt),
          do: {:ok, reply}

@@ -2,7 +2,8 @@ defmodule MyApp.Thing.Machine do
   @moduledoc """
   Applies the commands of `MyApp.Thing` on each member of a Raft group, and deduplicates them: for
   an hour, a retried command gets its first reply. A different command with the same id is
-  rejected with `{:error, :id_reused}`.
+  rejected with `{:error, :id_reused}`. A command that is safe to repeat can use the id
+  `{Machine, :repeatable, unique}`, for which nothing is remembered.
 
   Members run different code during a deploy, and a restart replays the log through new code. So
   the leader tries each command first, and logs it with its outcome:
@@ -18,11 +19,14 @@ defmodule MyApp.Thing.Machine do
 
   require Logger
 
-  # Each command, even a refused one, keeps about 230 bytes on every member for up to twice this
-  # time, and more with long ids or replies. Only a later command frees the memory. Snapshots and
-  # garbage collection copy it all while commands wait. So keep to 200 commands a second on each
+  # Each reply, even a refusal, keeps about 230 bytes on every member for up to twice this time,
+  # and more if it or its id is long. Only a later command frees the memory. Snapshots and garbage
+  # collection copy it all while commands wait. So keep to 200 remembered commands a second on each
   # node, with 3 GB of memory for them, or lower this time in proportion.
   @remembered :timer.hours(1)
+
+  # Before its first restart, `:ra` skips a snapshot within 4,096 commands of the last.
+  @snapshot_every 4_099
 
   # The format of the log: version 0 has no outcomes. A new command needs no new version.
   @impl true
@@ -64,23 +68,21 @@ defmodule MyApp.Thing.Machine do
   # An unmatched entry would crash every member. Raise `version/0` if you add a clause above.
   def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}
 
-  # Lets `:ra` periodically take a snapshot and truncate the log.
+  # Lets `:ra` take a snapshot and truncate the log. After a restart, it takes one for every
+  # `:release_cursor`, whatever its own interval.
   defp commit(%{index: index}, state, reply) do
-    due? = rem(index, snapshot_interval(state)) == 0
+    due? = rem(index, @snapshot_every) == 0 and rem(index, snapshot_interval(state)) == 0
     {state, reply, if(due?, do: {:release_cursor, index, state}, else: [])}
   end
 
-  # A snapshot copies every reply, so many replies need more commands between snapshots than the
-  # 4,096 of `:ra`: one for each 8 to 16 replies. A power of two stays the same while they grow.
-  @spec snapshot_interval(map) :: pos_integer
-  defp snapshot_interval(%{recent: recent, older: older}) do
-    replies = div(map_size(recent) + map_size(older), 2)
+  # A snapshot copies the whole state, so a large one gets a command for each 8 to 16 entries.
+  # A power of two stays the same while they grow.
+  defp snapshot_interval(state),
+    do: Bitwise.bsl(@snapshot_every, trunc(:math.log2(max(entries(state) / 32_768, 1))))
 
-    case div(replies, 65_536) do
-      0 -> 1
-      blocks -> Bitwise.bsl(8_192, trunc(:math.log2(blocks)))
-    end
-  end
+  defp entries(map) when map_size(map) > 32, do: map_size(map)
+  defp entries(%{} = map), do: map |> Map.values() |> Enum.map(&entries/1) |> Enum.sum()
+  defp entries(_other), do: 1
 
   defp enqueue(state, position, request, outcome),
     do: catch_up(%{state | last: position, backlog: :queue.in({request, outcome}, state.backlog)})
@@ -110,7 +112,16 @@ defmodule MyApp.Thing.Machine do
   end
 
   defp run({id, command, now}, state, change \\ &change/3) do
-    state = forget(state, now)
+    once(id, command, forget(state, now), &change.(command, now, &1))
+  catch
+    :error, :function_clause -> {{:raised, {:error, :unknown_command}}, state}
+    kind, reason -> {{:raised, {:error, {:invalid_command, failure(kind, reason)}}}, state}
+  end
+
+  defp once({__MODULE__, :repeatable, _unique}, _command, state, change),
+    do: attempt(state, change)
+
+  defp once(id, command, state, change) do
     hash = :erlang.phash2(command, 4_294_967_296)
     # `:fr` and `:gb` share a hash. Old snapshots have no digests, and old members read none.
     digest = :erlang.md5(:erlang.term_to_binary(command, [:deterministic, minor_version: 2]))
@@ -124,14 +135,15 @@ defmodule MyApp.Thing.Machine do
         {{:unchanged, {:error, :id_reused}}, state}
 
       nil ->
-        {data, reply} = change.(command, now, state.data)
-        kind = if data === state.data, do: :unchanged, else: :changed
+        {{_kind, reply} = outcome, next} = attempt(state, change)
         recent = Map.merge(state.recent, %{id => {hash, reply}, {__MODULE__, id} => digest})
-        {{kind, reply}, %{state | data: data, recent: recent}}
+        {outcome, %{next | recent: recent}}
     end
-  catch
-    :error, :function_clause -> {{:raised, {:error, :unknown_command}}, state}
-    kind, reason -> {{:raised, {:error, {:invalid_command, failure(kind, reason)}}}, state}
+  end
+
+  defp attempt(state, change) do
+    {data, reply} = change.(state.data)
+    {{if(data === state.data, do: :unchanged, else: :changed), reply}, %{state | data: data}}
   end
 
   defp change(command, now, data) do

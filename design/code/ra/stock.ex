@@ -3,11 +3,13 @@ defmodule MyApp.Thing do
   Stock that is never oversold: a majority of the nodes commits every change, in a single order.
 
   `order_id` and `delivery_id` are idempotency keys. `{:error, :unknown}` means that no majority
-  replied in time, and the command may still commit. Retry with the same arguments within an hour,
-  and it is applied once.
+  replied in time, and the command may still commit. Retry with the same arguments, and it is
+  applied once, as long as its delivery or order is remembered. A delivery is remembered for an
+  hour. So is a closed order, unless 360,000 others close sooner: in six minutes at 1,000 a second.
+  After that, its id counts as a new order's.
   """
 
-  alias MyApp.Thing.Raft
+  alias MyApp.Thing.{Machine, Raft}
 
   @remembered :timer.hours(1)
 
@@ -24,8 +26,8 @@ defmodule MyApp.Thing do
     do: command({:reserve, order_id, item, quantity})
 
   @doc """
-  Releases the order's stock. Call it for orders that are not paid. For at least an hour, the order
-  then refuses reservations, also one that timed out and arrives late.
+  Releases the order's stock. Call it for orders that are not paid. While it is remembered, the
+  order then refuses reservations, also one that timed out and arrives late.
   """
   def release(order_id) do
     with {:error, :not_reserved} <- command({:close, order_id, :released}),
@@ -38,8 +40,17 @@ defmodule MyApp.Thing do
   @doc "The available stock: `{:ok, quantity}`, or `{:error, :unknown}` without a majority."
   def available(item), do: Raft.query(:available, [item])
 
-  # The order's state makes these idempotent. A cached reply could be stale.
-  defp command(command), do: Raft.command(:crypto.strong_rand_bytes(16), command)
+  @doc """
+  Lets a closed order be forgotten once `count` others have closed. A new group has this limit.
+  An older one gets it only by this call, after which code without this function cannot run it.
+  """
+  @spec limit_closed(pos_integer) :: :ok | {:error, term}
+  def limit_closed(count \\ 360_000) when is_integer(count) and count > 0,
+    do: command({:limit_closed, count})
+
+  # The state makes these idempotent. A cached reply could be stale.
+  defp command(command),
+    do: Raft.command({Machine, :repeatable, :crypto.strong_rand_bytes(16)}, command)
 
   # Called by `MyApp.Thing.Machine` on each member. It must be deterministic: no clock, random
   # number, process or node name.
@@ -90,11 +101,21 @@ defmodule MyApp.Thing do
          do: {state |> forget(now) |> close(order_id, :released, %{}), :ok}
   end
 
+  def change(:formed, now, state), do: change({:limit_closed, 360_000}, now, state)
+
+  # Older code would ignore a snapshot's limit, and diverge. Without `closed_earlier`, it stops.
+  def change({:limit_closed, count}, _now, state) do
+    limited = Map.merge(state, %{limit: count, earlier: earlier(state)})
+    {Map.delete(limited, :closed_earlier), :ok}
+  end
+
   @doc false
   def available(item, state), do: Map.get(state.stock, item, 0)
 
   defp order(id, state),
-    do: state.closed[id] || state.closed_earlier[id] || {:open, Map.get(state.reserved, id, %{})}
+    do: state.closed[id] || earlier(state)[id] || {:open, Map.get(state.reserved, id, %{})}
+
+  defp earlier(state), do: state[:earlier] || state.closed_earlier
 
   defp close(state, id, status, items) do
     returned = if status == :released, do: items, else: %{}
@@ -102,6 +123,10 @@ defmodule MyApp.Thing do
     closed = Map.put(state.closed, id, {status, items})
     %{state | stock: stock, reserved: Map.delete(state.reserved, id), closed: closed}
   end
+
+  defp forget(%{limit: limit, since: since, closed: closed} = state, now)
+       when abs(now - since) > @remembered or map_size(closed) >= limit,
+       do: %{state | closed: %{}, earlier: closed, since: now}
 
   defp forget(%{since: since} = state, now) when abs(now - since) > @remembered,
     do: %{state | closed: %{}, closed_earlier: state.closed, since: now}

@@ -9,7 +9,7 @@ defmodule MyApp.Thing.Raft do
   fails: call them again.
 
   On a single node, as in development and tests, the groups form themselves.
-  With `nodes: []`, that holds only for a node without a name, and `form/0` refuses beside peers.
+  With `nodes: []`, that holds only in development, where a node with a name needs `form/0`.
   """
 
   alias MyApp.Thing.Group
@@ -80,18 +80,24 @@ defmodule MyApp.Thing.Raft do
   def query(key, function, arguments),
     do: Group.query({group_of(key), nodes()}, function, arguments)
 
-  # Without named members, each connected node would form its own group of one.
+  # Without named members, each node would form its own group of one.
   defp check_members do
-    case {named_nodes(), Node.list()} do
-      {[], [_ | _]} -> {:error, {:members_not_named, "Set CLUSTER_NODES on every node."}}
-      _named_or_alone -> :ok
-    end
+    development? = Keyword.get(settings(), :development, not Node.alive?())
+
+    if named_nodes() != [] or (development? and Node.list() == []),
+      do: :ok,
+      else: {:error, {:members_not_named, "Set CLUSTER_NODES on every node."}}
   end
 
   # A node with a name may get peers later, so it is alone only if the configuration says so.
-  defp alone?, do: named_nodes() == [node()] or (named_nodes() == [] and not Node.alive?())
+  defp alone? do
+    if named_nodes() == [],
+      do: not Node.alive?() and check_members() == :ok,
+      else: named_nodes() == [node()]
+  end
 
-  defp named_nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
+  defp settings, do: Application.fetch_env!(:my_app, __MODULE__)
+  defp named_nodes, do: settings()[:nodes]
   defp nodes, do: with([] <- named_nodes(), do: [node()])
   defp groups, do: for(i <- 0..(@groups - 1), do: :"thing_#{i}")
   defp group_of(key), do: :"thing_#{:erlang.phash2(key, @groups)}"

@@ -8,7 +8,7 @@ defmodule Snippets.LocalTest do
     {leases, {:ok, 1, _ttl}, [{:timer, new, _} | _]} = lease(2, {:acquire, :job, :anna}, leases)
     assert {^leases, _reply} = lease(3, {:timeout, old}, leases)
     assert {^leases, {:error, :not_held}} = lease(4, {:release, :job, 0}, leases)
-    assert {^leases, {:error, {:held_by, :anna}}} = lease(5, {:acquire, :job, :ben}, leases)
+    assert {^leases, {:error, {:held_by, :anna}}, []} = lease(5, {:acquire, :job, :ben}, leases)
     assert {%{}, :ok} == lease(6, {:timeout, new}, leases)
     assert {%{}, :ok} == lease(6, {:release, :job, 1}, leases)
   end

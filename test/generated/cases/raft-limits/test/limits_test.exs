@@ -33,22 +33,22 @@ defmodule LimitsTest do
     assert StartupProbe.check!() == :ok
   end
 
-  test "snapshots get rarer as the replies grow" do
-    assert snapshots(0, 1..3) == [1, 2, 3]
-    assert snapshots(70_000, 1..20_000) == [8_192, 16_384]
-    assert snapshots(140_000, 1..20_000) == [16_384]
+  test "snapshots get rarer as the state grows" do
+    entries = &Map.from_keys(Enum.to_list(1..&1), nil)
+    state = Machine.init(%{})
+    assert snapshots(state) == [4_099, 8_198, 12_297, 16_396]
+    assert snapshots(%{state | older: entries.(70_000)}) == [8_198, 16_396]
+    assert snapshots(put_in(state.data.closed, entries.(140_000))) == [16_396]
   end
 
   defp load(source),
     do: ExUnit.CaptureIO.capture_io(:stderr, fn -> Code.compile_string(source) end)
 
   # The indexes at which the machine offers a snapshot.
-  defp snapshots(replies, indexes) do
-    older = Map.new(for id <- 1..replies//1, key <- [id, {Machine, id}], do: {key, nil})
-    state = %{Machine.init(%{}) | older: older}
+  defp snapshots(state) do
     command = {:once, :new, {:deliver, :seat, 1}}
 
-    for index <- indexes,
+    for index <- 1..20_000,
         {_state, :ok, effect} = Machine.apply(%{index: index, system_time: 0}, command, state),
         match?({:release_cursor, ^index, _state}, effect),
         do: index
