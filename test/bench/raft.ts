@@ -1,9 +1,9 @@
 // npm run bench:raft: the generated inventory and `ra-cluster` beside bare `:ra`, on three nodes, before and after a restart.
-//   --soak MINUTES   sends orders to the inventory instead, and watches its memory and timeouts
+//   --soak SECONDS   sends orders to the inventory instead, and watches its memory and timeouts
 //   --upgrade REF    sends orders while the inventory of that commit is upgraded, rolled back and upgraded again
 //   --rate N         orders a second, of two commands each (1,000 for --soak, 300 for --upgrade)
 //   --closed N       the limit of closed orders for --soak, so that a short run reaches it
-// ERL_LIBS may name another `:ra` than the one that `npm run test:all` installs.
+// It needs Linux. ERL_LIBS may name another `:ra` than the one that `npm run test:all` installs.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import path from 'node:path';

@@ -209,7 +209,7 @@ test('a probe is advised only with the settings that let all members restart', a
   const noProbe = edited({ ...base, ...statefulSet }, [['startupProbe', 'livenessProbe']]);
   assert.match(
     await adviceFor(noProbe),
-    /^Add a `startupProbe`[^.]*\.StartupProbe\.check!\(\)`\. It replaces any that the container has\.$/,
+    /^Add a `startupProbe`[^.]*\.StartupProbe\.check!\(\)`\. It replaces any that the container has\. Deploy only while all members are ready\.$/,
   );
   const ordered = edited(noProbe, [
     ['podManagementPolicy: Parallel', ''],

@@ -4,21 +4,24 @@ defmodule Bench.Bare do
   @behaviour :ra_machine
 
   @impl true
-  def init(%{data: data}), do: data
+  def init(%{data: data, interval: interval}), do: {data, interval}
 
   @impl true
-  def apply(%{index: index} = meta, command, data) do
+  def apply(%{index: index} = meta, command, {data, interval}) do
     {data, reply} = change(command, meta, data)
-    {data, reply, if(rem(index, 4_099) == 0, do: [{:release_cursor, index, data}], else: [])}
+    state = {data, interval}
+    {state, reply, if(rem(index, interval) == 0, do: [{:release_cursor, index, state}], else: [])}
   end
 
   defp change({:put, key, value}, _meta, data), do: {Map.put(data, key, value), :ok}
   defp change(command, meta, data), do: Shop.Stock.change(command, meta.system_time, data)
 
-  @spec form(atom, map) :: term
-  def form(name, data) do
+  @doc "`interval` is the number of commands between snapshots."
+  @spec form(atom, map, pos_integer) :: term
+  def form(name, data, interval) do
+    machine = {:module, __MODULE__, %{data: data, interval: interval}}
     servers = for node <- Bench.Nodes.members(), do: {name, node}
-    :ra.start_cluster(:default, name, {:module, __MODULE__, %{data: data}}, servers)
+    :ra.start_cluster(:default, name, machine, servers)
   end
 
   @spec command(atom, term) :: term

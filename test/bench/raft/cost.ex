@@ -27,8 +27,8 @@ defmodule Bench.Cost do
   defp form do
     {:ok, _all, []} = Stock.Raft.form()
     {:ok, _all, []} = Raft.form()
-    {:ok, _all, []} = Bare.form(:bare_stock, Stock.new())
-    {:ok, _all, []} = Bare.form(:bare_map, %{})
+    {:ok, _all, []} = Bare.form(:bare_stock, Stock.new(), 4_099)
+    {:ok, _all, []} = Bare.form(:bare_map, %{}, 8_191)
     :ok = Stock.deliver(1, :seat, 1_000_000)
     :ok = Bare.command(:bare_stock, {:deliver, :seat, 1_000_000})
   end
@@ -48,7 +48,7 @@ defmodule Bench.Cost do
 
   defp median(values), do: Enum.at(Enum.sort(values), div(length(values), 2))
 
-  # The user CPU time of the three VMs together, with their callers.
+  # The CPU time of the three VMs together, with their callers.
   defp microseconds(subject) do
     started = milliseconds()
 
@@ -63,8 +63,13 @@ defmodule Bench.Cost do
     (milliseconds() - started) * 1_000 / (3 * @callers * @pairs * 2)
   end
 
-  defp milliseconds,
-    do: Enum.sum(Nodes.on_members(fn -> elem(:erlang.statistics(:runtime), 0) end))
+  defp milliseconds, do: Enum.sum(Nodes.on_members(&own_milliseconds/0))
+
+  # User and system time, which Linux counts in hundredths of a second.
+  defp own_milliseconds do
+    [user, system] = "/proc/self/stat" |> File.read!() |> String.split() |> Enum.slice(13, 2)
+    10 * (String.to_integer(user) + String.to_integer(system))
+  end
 
   defp id, do: :rand.bytes(16)
 

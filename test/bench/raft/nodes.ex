@@ -24,7 +24,8 @@ defmodule Bench.Nodes do
     :ok = call(node, :code, :add_pathsa, [Enum.reverse(paths ++ :code.get_path())])
 
     settings = [
-      logger: [level: :error],
+      # After a restart, the VM logs an error for each reply to a caller that is gone.
+      logger: [level: :critical],
       ra: [data_dir: ~c"#{Path.expand("disks")}"],
       shop: [{Shop.Raft, nodes: @members}, {Shop.Stock.Raft, nodes: @members}]
     ]

@@ -7,7 +7,7 @@ defmodule Bench.Soak do
   @stock 1_000_000_000
 
   @spec run(pos_integer, pos_integer, pos_integer) :: :ok
-  def run(minutes, rate, closed) do
+  def run(duration, rate, closed) do
     [first | _] = members = Nodes.members()
     Enum.each(members, &Nodes.boot/1)
     {:ok, _all, []} = Nodes.call(first, Stock.Raft, :form, [])
@@ -17,29 +17,30 @@ defmodule Bench.Soak do
 
     Nodes.on_members(fn -> Orders.start([node()], rate / 3) end)
     started = System.monotonic_time(:millisecond)
-    samples = Enum.flat_map(1..minutes, &watch/1)
+    samples = 1..duration |> Enum.chunk_every(60) |> Enum.flat_map(&watch/1)
     seconds = (System.monotonic_time(:millisecond) - started) / 1_000
     %{sold: sold, retries: timeouts} = total(Nodes.on_members(&Orders.stop/0))
     {:ok, left} = Nodes.call(first, Stock, :available, [:seat])
 
     # The state is largest after twice `closed` orders, and again after each further `closed`.
-    [_, middle, last] = for third <- Enum.chunk_every(samples, minutes * 20), do: Enum.max(third)
+    {earlier, latest} = Enum.split(samples, div(2 * duration, 3))
+    {before, last} = {Enum.max(earlier), Enum.max(latest)}
     IO.puts("#{round(sold / seconds)} orders a second, #{timeouts} timeouts")
-    IO.puts("Peak of a member: #{middle} MB in the second third, #{last} MB in the last")
+    IO.puts("Peak of a member: #{before} MB in the first two thirds, #{last} MB in the last")
 
     cond do
       left != @stock - sold -> raise "#{sold} orders took #{@stock - left} items."
       timeouts > 0 or sold < 0.99 * rate * seconds -> raise "The rate was not held."
       sold < 3 * closed -> raise "Too few orders to judge the memory: lower --closed."
-      last > 1.25 * middle -> raise "The memory grows."
+      last > 1.25 * before -> raise "The memory grows."
       true -> :ok
     end
   end
 
-  # The megabytes of the largest member, for each second of a minute.
-  defp watch(minute) do
+  # The megabytes of the largest member, for each of these seconds.
+  defp watch(seconds) do
     samples =
-      for _second <- 1..60 do
+      for _second <- seconds do
         Process.sleep(1_000)
         div(Enum.max(Nodes.on_members(fn -> :erlang.memory(:total) end)), 1_000_000)
       end
@@ -47,7 +48,7 @@ defmodule Bench.Soak do
     %{sold: sold, retries: timeouts, longest: longest} = total(Nodes.on_members(&Orders.counts/0))
     {least, most} = Enum.min_max(samples)
     orders = "#{sold} orders, #{timeouts} timeouts, longest command #{longest} ms"
-    IO.puts("Minute #{minute}: #{orders}, #{least} to #{most} MB")
+    IO.puts("After #{List.last(seconds)} s: #{orders}, #{least} to #{most} MB")
     samples
   end
 

@@ -100,13 +100,13 @@ defmodule RaftTest do
     for {name, _module} <- machines, do: :ok = :ra.restart_server(:default, {name, node()})
 
     for {name, command} <- [
-          stock: &Stock.release({:restarted, &1}),
+          stock: &Stock.deliver(&1, :restarted, 1),
           pairs: &:ra.process_command({:pairs, node()}, {:request, &1, {:put, &1, 1}}, 60_000),
           leases: &:ra.process_command({:leases, node()}, {:acquire, :job, rem(&1, 2)}, 60_000)
         ] do
       Enum.each(1..20, command)
       assert snapshots(name) == 0
-      Stream.run(Task.async_stream(21..4_200, command, max_concurrency: 200, timeout: :infinity))
+      Stream.run(Task.async_stream(21..8_200, command, max_concurrency: 200, timeout: :infinity))
       assert Enum.find(1..3_000, fn _ -> Process.sleep(10) && truncated?(name) end)
       assert snapshots(name) <= 2
     end
