@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from './root';
 
-const exampleFiles = ['counters', 'leader', 'node_monitor', 'stocktake'].map((name) => `examples/inventory/lib/inventory/${name}.ex`);
+const exampleFiles = ['leader', 'node_monitor', 'stocktake'].map((name) => `examples/inventory/lib/inventory/${name}.ex`);
 
 const nextSteps = `
 These files are from an example with planted bugs. Next:

@@ -230,8 +230,6 @@ export const packages: Packages = {
   'libcluster_*': { cluster: true, discovery: 'by topologies' },
 };
 
-/** Matches strategies that discover addresses and connect to `basename@address`, with a configured basename. */
-export const byAddress = /^Cluster\.Strategy\.(?:Kubernetes(?:\.DNS|\.DNSSRV)?|DNSPoll|Rancher)$/;
 export const baseNames: readonly string[] = ['node_basename', 'kubernetes_node_basename', 'application_name'];
 
 /** Matches strategies that disconnect a node as soon as one DNS response omits it. */

@@ -280,7 +280,7 @@ function clusterSizeOf(
 
 /**
  * Returns the location of `package:` if the project is a library. Returns undefined if the project is also deployed: it has a release, an
- * image or replicas, or is an umbrella that forms a cluster.
+ * image or replicas, has runtime configuration and starts an endpoint or discovery, or is an umbrella that forms a cluster.
  */
 function findLibraryDeclaration(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
   const [published] = mixes.flatMap(({ mix, path }) => (mix.packageRange ? { path, range: mix.packageRange } : []));
@@ -288,6 +288,8 @@ function findLibraryDeclaration(mixes: readonly MixFile[], project: Omit<Project
   const isDeployed =
     project.deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isDevOrSamplePath(path)) ||
     project.replicas.some(({ path }) => !isDevOrSamplePath(path.replace('templates/', ''))) ||
+    (project.code.filesWith(['import Config']).some(({ path }) => /^config\/(?:runtime|releases)\.exs$/.test(path)) &&
+      project.code.filesWith(['use Application', /\b(?:Endpoint|DNSCluster|Cluster\.Supervisor)\b/]).length > 0) ||
     (project.umbrella && project.topologies.some(isInProduction) && project.code.names(supervisor));
   return isDeployed ? undefined : published;
 }

@@ -92,6 +92,13 @@ export const distributionDoesNotStart: Symptom = symptomOf(page, [
     origin: 'OTP: net_kernel.erl',
     causes: ['network-not-ready', 'epmd-blocked-locally'],
     forms: listenError('enetunreach', 'enetdown', 'ehostunreach'),
+    suggests: () => [likely('network-not-ready')],
+  },
+  {
+    origin: 'OTP: net_kernel.erl',
+    causes: ['listen-option-rejected', 'listen-address-unavailable'],
+    forms: ['register/listen error:'],
+    isVague: true,
   },
   {
     origin: 'OTP: net_kernel.erl, erl_distribution.erl',

@@ -31,9 +31,9 @@ export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualC
   const [first] = peers;
   const other = first && first.release === node.release ? literalOf(first.cookieText) : undefined;
   const isCompose = node.container?.platform === 'compose';
-  // Assume that the services in one Compose file form one cluster. For other platforms, require the same manifest and discovery query.
+  // Assume that the Compose services that start together form one cluster. For other platforms, require the same manifest and discovery query.
   const isOneCluster = isCompose
-    ? first?.container?.place.path === node.container?.place.path
+    ? String(first?.container?.composeFiles) === String(node.container?.composeFiles)
     : active?.query !== undefined &&
       first?.dialers.some(
         (each) =>

@@ -4,6 +4,7 @@ import { envVariableReadBy, textOf } from '../../analysis/values/evaluation/valu
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import { effectiveSettingOf } from '../config';
+import { mayConnectWithoutDiscovery } from '../evidence';
 import { isDevOrSamplePath } from '../manifests';
 import { displayText, literalOf, type SymbolicText, type UnknownPart, unknownPartsIn, withDefaults } from '../platforms/values';
 import { resolvePath } from '../platforms/workload';
@@ -30,7 +31,9 @@ import {
 export function* checkNodeNames(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { node, dialers } = subject;
   const modes = subject.configured.flatMap((dialer) => checkDistributionMode(subject, dialer) ?? []);
-  yield* modes.length > 0 ? modes : checkUndistributedNode(subject);
+  const leftOut = checkScriptInImage(subject);
+  if (modes.length > 0) yield* modes;
+  else yield* leftOut ? [leftOut] : checkUndistributedNode(subject);
   const name = node.distribution.value === 'none' ? undefined : node.name.value;
   if (name) {
     const invalid = checkNameValidity(subject, name, modes.length > 0);
@@ -72,9 +75,38 @@ function needsLongNames(dialer: DiscoveryDialer): boolean {
 const isDistributionUnset = ({ distribution, container }: Node): boolean =>
   distribution.place ? distribution.place === container?.unread?.place : distribution.value === 'short';
 
+const buildOf = ({ image }: Node) =>
+  relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
+
+/** Returns where an `env.sh.eex` that is not in the image selects long names. */
+function leftOutSettingOf({ ignoredScript }: Node): Place | undefined {
+  const setting = ignoredScript?.facts.settings.find(({ name, value }) => name === 'RELEASE_DISTRIBUTION' && /\bname\b/.test(value));
+  return ignoredScript && setting && { path: ignoredScript.path, range: setting.range };
+}
+
+const evidenceOfLeftOut = (node: Node, setting: Place) => [...buildOf(node), ...relatedLocation(setting, 'This is not in the release.')];
+
+/** A script that names the node shows that a cluster is wanted, even if the environment is not in the repository. */
+function checkScriptInImage({ node, peers, configured, project }: CheckContext): Problem | undefined {
+  const setting = leftOutSettingOf(node);
+  if (!setting || node.mixStart || !node.ignoredScript?.facts.settings.some(({ name }) => name === 'RELEASE_NODE')) return undefined;
+  if (!isDistributionUnset(node) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
+  const dialer = configured.find(needsLongNames) ?? configured[0];
+  if (!dialer && !mayConnectWithoutDiscovery(project)) return undefined;
+  // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
+  return {
+    id: 'rel-not-copied',
+    message:
+      'The image does not copy `rel/` before `mix release`, so `env.sh.eex` never names the node. Unless the platform does, peers may not reach it. Add `COPY rel rel`.',
+    place: dialer ? placeOf(dialer.site) : setting,
+    fileToEdit: node.image?.path,
+    others: evidenceOfLeftOut(node, setting),
+  };
+}
+
 function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
-  const { distribution, image, ignoredScript, container, script } = node;
+  const { distribution, image, container, script } = node;
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // If a peer has long names, this node may be a worker that deliberately stays out of the cluster.
   if (!isRelease || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
@@ -82,21 +114,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
   const isForOthers = dialer.finder.isForKubernetes || (!isDiscoveryEnabled(dialer) && peers.length === 1 && !hasSeveralReplicas(node));
   if (isForOthers && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION')) return undefined;
   const place = placeOf(dialer.site);
-  const built = relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
-  const ignored = ignoredScript?.facts.settings.find(({ name, value }) => name === 'RELEASE_DISTRIBUTION' && /\bname\b/.test(value));
-  const leftOut = relatedLocation(
-    ignoredScript && ignored && { path: ignoredScript.path, range: ignored.range },
-    'This is not in the release.',
-  );
-  if (!isIntendedToRun(dialer) || distribution.value === undefined) {
-    // A script that names the node shows that a cluster is wanted, even if the environment is not in the repository.
-    const namesNode = ignored && ignoredScript?.facts.settings.some(({ name }) => name === 'RELEASE_NODE');
-    if (!namesNode || dialer.enabled.value === false || !isDistributionUnset(node) || !needsLongNames(dialer)) return undefined;
-    // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
-    const message =
-      'The image does not copy `rel/` before `mix release`, so `env.sh.eex` never names the node. Unless the platform does, no cluster forms. Add `COPY rel rel`.';
-    return { id: 'rel-not-copied', message, place, fileToEdit: image?.path, others: [...built, ...leftOut] };
-  }
+  if (!isIntendedToRun(dialer) || distribution.value === undefined) return undefined;
   if (
     distribution.value === 'none' &&
     hasSeveralReplicas(node) &&
@@ -113,7 +131,8 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
     };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;
-  if (ignored && image?.facts.withoutRel) {
+  const leftOut = leftOutSettingOf(node);
+  if (leftOut && image?.facts.withoutRel) {
     const { end } = image.facts.withoutRel;
     const source = /(?:^|\s)(\S{0,200}?)mix\.(?:exs|\*)/.exec(image.text)?.[1]?.replace(/^\["|^\.\//, '') ?? '';
     return {
@@ -122,7 +141,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
       fileToEdit: image.path,
-      others: [...built, ...leftOut],
+      others: evidenceOfLeftOut(node, leftOut),
       fix: {
         title: 'Copy rel/ before the release is built',
         edits: [{ path: image.path, range: { start: end, end }, newText: `\nCOPY ${source}rel rel` }],
@@ -135,7 +154,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
       : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${suggestedBasename(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
   const ignoredFlag = relatedLocation(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
-  const others = [...relatedLocation(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
+  const others = [...relatedLocation(distribution.place, 'Short names are set here.'), ...buildOf(node), ...ignoredFlag];
   const newScript = image?.facts.withoutRel ? undefined : resolvePath(node.release?.templates ?? 'rel', 'env.sh.eex');
   return {
     id: 'short-names',

@@ -13,7 +13,16 @@ import {
   textAt,
   textsAt,
 } from './documents';
-import { interpolate, literalOf, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
+import {
+  interpolate,
+  literalOf,
+  readEnvFile,
+  type SymbolicText,
+  type UnreadSource,
+  unreadPart,
+  type Variable,
+  type Variables,
+} from './values';
 import {
   type Container,
   deploymentEnvironmentOfPath,
@@ -52,34 +61,49 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     [...roots].every(
       ([path, root]) => (path !== base && baseOf(path) !== base) || hasImage(nodeAtPath(root, 'services', name)) === (path === base),
     );
-  const replaced = new Set([...roots.keys()].filter(deploymentEnvironmentOfPath).map(baseOf));
-  return [...roots].flatMap(([path, root]) => {
+  const standsAlone = (path: string, base: string): boolean =>
+    mayStandAlone(path, roots.get(path), (name) => isOnlyIn(base, name)) &&
+    (ownContainers(read(path), releases).isSure || ownContainers(read(base, path), releases).containers.some(isNamedIn(path)));
+  /** Reads one of two files that may run together or apart. The other one fills its gaps, but a variable counts only if both ways agree. */
+  const readEitherWay = (path: string, base: string, override: string): readonly Container[] => {
+    const [alone, merged] = [read(path), read(base, override)];
+    const own = ownContainers(alone, releases);
+    const reason = `it depends on whether \`${override}\` is merged onto \`${base}\``;
+    const isOpen = nodesAmong(read(base), releases).some(({ names }) => nodeAtPath(roots.get(override), 'services', ...names));
+    return (path === base ? read(override, base) : merged).filter(isNamedIn(path)).map((each) => ({
+      ...each,
+      variables: agreedVariables(sameService(merged, each), sameService(alone, each), reason),
+      ...(own.isSure && sameService(own.containers, each) && { isBuiltHere: true }),
+      ...(isOpen && { isOpen }),
+    }));
+  };
+  const deploymentOf = (path: string): readonly Container[] => {
     const base = baseOf(path);
-    if (base === undefined) return replaced.has(path) ? [] : startedOf(read(path), files, releases);
-    const merged = read(base, path);
-    const isNamed = ({ place }: Container): boolean => place.path === path;
-    const isComplete = mayStandAlone(path, root, (name) => isOnlyIn(base, name));
-    const solo = ownContainers(isComplete ? read(path) : [], releases);
-    const ownOfEither = [...ownContainers(merged, releases).containers, ...(solo.isSure ? solo.containers : [])];
-    const alone = new Map(read(path).map((each) => [each.names[0], each]));
-    const uncertain = (each: Container): Container => withUncertainBase(each, alone.get(each.names[0]), path, base);
-    if (!ownOfEither.some((each) => isNamed(each) && !isOneOffCommand(each.command?.words ?? []))) {
-      // A migration may also run by itself.
-      const all = solo.isSure && solo.containers.length > 0 ? merged.map(uncertain) : merged;
-      return startedOf(deploymentEnvironmentOfPath(path) ? all : all.filter(isNamed), files, releases);
+    if (base === undefined) {
+      // A base has no deployment of its own if its deployed overrides cannot run without it.
+      const overrides = [...roots.keys()].filter((each) => baseOf(each) === path && deploymentEnvironmentOfPath(each));
+      const apart = overrides.find((each) => standsAlone(each, path));
+      if (apart) return readEitherWay(path, path, apart);
+      return overrides.length > 0 ? [] : read(path);
     }
-    if (!isComplete) return startedOf(merged, files, releases);
-    const ofBase = read(base);
-    const isRedefined = ({ names }: Container): boolean => alone.has(names[0]);
-    const own = ownContainers(ofBase, releases).containers;
-    // The base's other nodes may not run beside these, so they stay a deployment of their own.
-    const rest = replaced.has(base) && own.some(isRedefined) ? own.filter((each) => !isRedefined(each)) : [];
-    const named = merged.filter(isNamed).map(uncertain);
-    return [named, rest]
-      .flatMap((some) => startedOf(some, files, releases))
-      .map((each) => (own.some(isRedefined) ? { ...each, isOpen: true } : each));
-  });
+    if (standsAlone(path, base)) return readEitherWay(path, base, path);
+    const merged = read(base, path);
+    const changesNodes = nodesAmong(merged, releases).some(isNamedIn(path));
+    return changesNodes || deploymentEnvironmentOfPath(path) ? merged : merged.filter(isNamedIn(path));
+  };
+  return [...roots.keys()].flatMap((path) => startedOf(deploymentOf(path), files, releases));
 }
+
+const isNamedIn =
+  (path: string) =>
+  (container: Container): boolean =>
+    container.place.path === path;
+
+const sameService = (all: readonly Container[], { names }: Container): Container | undefined =>
+  all.find((each) => each.names[0] === names[0]);
+
+const nodesAmong = (all: readonly Container[], releases: readonly string[]): readonly Container[] =>
+  ownContainers(all, releases).containers.filter(({ command }) => !isOneOffCommand(command?.words ?? []));
 
 interface Service {
   readonly place: Place;
@@ -103,7 +127,7 @@ function servicesOf(roots: readonly DocumentNode[]): ReadonlyMap<string, Service
 const hasImage = (service: DocumentNode | undefined): boolean => ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key));
 
 /** Whether Compose would accept the file without its base. No file then shows which of the two ways it is started. */
-const mayStandAlone = (path: string, root: DocumentNode, isOnlyInBase: (service: string) => boolean): boolean =>
+const mayStandAlone = (path: string, root: DocumentNode | undefined, isOnlyInBase: (service: string) => boolean): boolean =>
   !/\.override\.ya?ml$/.test(path) &&
   entriesAt(root, 'services').every(
     ([, service]) =>
@@ -117,21 +141,18 @@ const dependenciesOf = (service: DocumentNode): readonly string[] => [
   ...entriesAt(service, 'depends_on').map(([name]) => name),
 ];
 
-/** Makes unknown the variables that only the base sets. */
-function withUncertainBase(merged: Container, alone: Container | undefined, path: string, base: string): Container {
-  const uncertain = ({ place }: Variable): Variable => ({
-    value: [unreadPart(`it is set only if \`${path}\` is merged onto \`${base}\``, place)],
-    place,
-  });
-  return {
-    ...merged,
-    variables: new Map([...merged.variables].map(([name, each]) => [name, alone?.variables.get(name) ?? uncertain(each)])),
-  };
-}
+/** Returns the variables of the merged service. One that the service does not have by itself, from the same file, is unknown. */
+const agreedVariables = (merged: Container | undefined, alone: Container | undefined, reason: string): Variables =>
+  new Map(
+    [...(merged?.variables ?? [])].map(([name, { value, place }]) => [
+      name,
+      { value: alone?.variables.get(name)?.place.path === place.path ? value : [unreadPart(reason, place)], place },
+    ]),
+  );
 
 /**
- * Drops the services behind a profile that `COMPOSE_PROFILES` in `.env` does not select. If the project runs only with a profile, each
- * profile is a deployment.
+ * Returns the services that start by default, or with `COMPOSE_PROFILES` in `.env`. Each other profile that adds a node is one more
+ * deployment, together with the services that have no profile.
  */
 function startedOf(all: readonly Container[], files: TextsByPath, releases: readonly string[]): readonly Container[] {
   const profilesOf = ({ service }: Container): readonly string[] => textsAt(service, 'profiles');
@@ -145,20 +166,15 @@ function startedOf(all: readonly Container[], files: TextsByPath, releases: read
       .map((each) => each.trim()) ?? [];
   const isStarted = (each: Container): boolean =>
     profilesOf(each).length === 0 || selected.includes('*') || profilesOf(each).some((profile) => selected.includes(profile));
-  const own = ownContainers(all, releases).containers;
-  if (own.length === 0 || own.some((each) => isStarted(each) && !isOneOffCommand(each.command?.words ?? []))) return all.filter(isStarted);
-  const profiles = [...new Set(own.flatMap(profilesOf))];
-  return profiles.flatMap((profile) =>
+  const nodes = nodesAmong(all, releases);
+  const profiles = [...new Set(nodes.filter((each) => !isStarted(each)).flatMap(profilesOf))];
+  const byDefault = profiles.length === 0 || nodes.some(isStarted) ? all.filter(isStarted) : [];
+  const isOnlyOne = byDefault.length === 0 && profiles.length === 1;
+  const withProfile = (profile: string): readonly Container[] =>
     all
-      .filter((each) => isStarted(each) || profilesOf(each).includes(profile))
-      .map(
-        (each): Container => ({
-          ...each,
-          isOpen: true,
-          ...(profiles.length > 1 && { environment: `${each.environment}, profile ${profile}` }),
-        }),
-      ),
-  );
+      .filter((each) => profilesOf(each).length === 0 || profilesOf(each).includes(profile))
+      .map((each) => ({ ...each, isOpen: true, ...(!isOnlyOne && { environment: `${each.environment}, profile ${profile}` }) }));
+  return [...byDefault, ...profiles.flatMap(withProfile)];
 }
 
 /** Whether the service calls the start script of one of these releases, which may have been built outside its image. */

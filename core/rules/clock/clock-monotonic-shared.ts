@@ -7,8 +7,7 @@ import type { FileFacts } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
 import { isOfMnesia } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
-import { parseNameTuple } from '../../project/usage/cluster-names';
-import { type Sink, sinksIn } from '../../project/usage/sinks';
+import { sinksIn } from '../../project/usage/sinks';
 import { contains } from '../../text/positions';
 import { isMonotonic, readingOf } from './analysis/clocks';
 import { systemTimeSuggestions } from './edits/reading';
@@ -17,7 +16,7 @@ export default {
   id: 'clock-monotonic-shared',
   summary: 'Monotonic time is sent to another node or persisted.',
   category: 'time',
-  severity: 'error',
+  severity: 'warning',
   hasSuggestions: true,
   triggers: { calls: clockReads.monotonic },
 
@@ -37,7 +36,6 @@ export default {
         yield {
           range: value.range,
           ...(table?.name && { cause: `table ${table.name}` }),
-          ...(((table && table.storage !== 'beyond') || isDestinationAssumed(sink)) && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
           suggestions: () => (isMessage ? [] : systemTimeSuggestions(file, value, sink.call, project)),
@@ -50,10 +48,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Whether only names suggest that the callee is a store, or the receiver has a cluster-wide name and may run on this node. */
-const isDestinationAssumed = ({ call }: Sink): boolean =>
-  call.module === undefined || (call.args[0]?.kind === 'tuple' && parseNameTuple(call.args[0]) !== undefined);
 
 /** Whether the value is a sum such as `now + ttl`, which the receiver will compare with its own clock. */
 function isDeadline(file: FileFacts, e: Expr): boolean {

@@ -14,11 +14,11 @@ import { escapesModule } from './analysis/escapes';
 import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
+import { skewMarginIn } from './analysis/skew-margin';
 import { recordedTimeKey, type TimeCheck, timeChecksIn } from './analysis/time-checks';
 import { hasReadingIn, isDuration, isOwnWallReading, readingsIn, traceAll } from './analysis/time-flow';
 import { findCrossNodeUse, holderNodeOf, staysInLocalServer } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
-import { skewMarginIn, skewSuggestions } from './edits/skew';
 
 export default {
   id: 'clock-wall-lease',
@@ -72,7 +72,7 @@ export default {
         silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
         message: isLocal ? possiblySharedMessage : sharedLeaseMessage,
         ...(travel && { related: [travel] }),
-        suggestions: () => [...skewSuggestions(file, check, project), ...monotonic()],
+        suggestions: monotonic,
       };
     }
   },

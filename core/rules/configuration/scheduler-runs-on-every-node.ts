@@ -43,8 +43,6 @@ const isSingletonOrConditional = (project: ProjectFacts, place: ChildPlace): boo
 
 /** Reports the `global` option in a scheduler's config or in its `use` line. */
 function* checkIgnoredGlobalOption(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
-  const message =
-    'Quantum ignores `global` since version 3.0, so every node runs every job. Remove the option, and start the scheduler on one node, for example with `Highlander`.';
   const configured = configIn(file).flatMap(({ keys, range }) =>
     keys.length === 2 && keys[1] === 'global' ? { name: keys[0] ?? '', range } : [],
   );
@@ -52,13 +50,15 @@ function* checkIgnoredGlobalOption(file: FileFacts, project: ProjectFacts, sched
     uses.flatMap(({ options }) => keywordPair(options, 'global') ?? []).map(({ range }) => ({ name, range })),
   );
   for (const { name, range } of [...configured, ...declared].filter(({ name }) => schedulers.has(name)))
-    yield {
-      range,
-      message,
-      severity: 'error',
-      suggestions: () => (alreadyRunsOnOneNode(project, name) ? suggestFix('Remove the global option', removeItem(file.text, range)) : []),
-    };
+    yield alreadyRunsOnOneNode(project, name)
+      ? { range, message: needlessOptionMessage, suggestions: () => suggestFix('Remove the global option', removeItem(file.text, range)) }
+      : { range, message: ignoredOptionMessage, severity: 'error' };
 }
+
+const ignoredOptionMessage =
+  'Quantum ignores `global` since version 3.0, so every node runs every job. Remove the option, and start the scheduler on one node, for example with `Highlander`.';
+const needlessOptionMessage =
+  'Quantum ignores `global` since version 3.0. This scheduler already runs as a singleton, so remove the option.';
 
 /** Whether the scheduler already runs on one node, so that removing the option is enough. */
 function alreadyRunsOnOneNode(project: ProjectFacts, scheduler: string): boolean {

@@ -9,7 +9,6 @@ import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
 import { migrationsRunBy } from './analysis/migration-sources';
-import { migrationLockSuggestions } from './edits/migration';
 
 export default {
   id: 'migration-without-lock',
@@ -17,7 +16,6 @@ export default {
   category: 'consistency',
   severity: 'warning',
   onlyInCluster: true,
-  hasSuggestions: true,
   triggers: { words: ['Migrator'] },
 
   *check(file, context) {
@@ -44,7 +42,6 @@ export default {
         : 'Migration without a lock: two instances can run it at once. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsMultipleInstances(project) && locks.length === 0) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
-      suggestions: () => migrationLockSuggestions(project),
     };
   },
 } satisfies Rule;

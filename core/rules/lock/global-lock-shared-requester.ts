@@ -4,11 +4,11 @@ import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, callsBelow, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
-import type { Fix, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { traceClusterName } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
 import { sharesRequester } from './analysis/requesters';
-import { requesterFix, requesterSuggestions } from './edits/requester';
+import { requesterFix } from './edits/requester';
 
 export default {
   id: 'global-lock-shared-requester',
@@ -17,11 +17,9 @@ export default {
   designKind: 'lock',
   severity: 'error',
   fixable: 'unsafe',
-  hasSuggestions: true,
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
   *check(file, { project }) {
-    const fixes = new Map<string, Fix | undefined>();
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       const [id] = call.args;
       const pair = id && definitionOf(file, id);
@@ -29,12 +27,10 @@ export default {
       const requester = pair.items[1];
       if (!requester) continue;
       const isHere = contains(id.range, pair.range);
-      const written = textOf(file, pair.range);
-      if (!fixes.has(written)) fixes.set(written, requesterFix(file, pair, project));
-      const fix = fixes.get(written);
+      const fix = requesterFix(file, call, pair, project);
       yield {
         range: isHere ? requester.range : id.range,
-        cause: written,
+        cause: textOf(file, pair.range),
         silencedBy: startsSingleton(file, call)
           ? { message: 'The start under this lock takes a unique name.', range: call.callee }
           : undefined,
@@ -44,7 +40,7 @@ export default {
         // Lower the severity for a non-constant requester, since it is less certain that callers share it.
         ...(!comesOnlyFrom(file, requester, 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester in this lock id is the same for every caller.', range: requester.range }] }),
-        ...(fix ? { fix } : { suggestions: () => requesterSuggestions(file, pair, project) }),
+        ...(fix && { fix }),
       };
     }
   },

@@ -1,4 +1,4 @@
-import { callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { callSitesIn, maxCallDepth, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { externalRequestSearch } from '../../analysis/calls/external-effects';
 import { ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
@@ -6,7 +6,7 @@ import { transactionAround } from '../../analysis/stores/locks';
 import { lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Uniqueness, uniquenessIn } from '../../project/indexes';
@@ -34,7 +34,10 @@ export default {
       const index = uniquenessOf(project, table, found, key?.name, added);
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
-      const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
+      // Ecto turns the violation into an error only if the changeset declares the constraint.
+      const isUndeclared = isSafe === true && project?.code.mayReach(fullNameOf(clause.def), /unique_constraint/, maxCallDepth) === false;
+      const refused =
+        isSafe !== false && (isRescued || !(raises || isUndeclared)) ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
       // `prepare_query/3` may filter by the index's other columns in code that is not analysed.
       const isCertain =
         isSafe === false && !isByQuery && !(index?.kind === 'wider' && project?.code.functionsNamed(`${found.repo}.prepare_query`)[0]);
@@ -62,7 +65,7 @@ export default {
 } satisfies Rule;
 
 const duplicateRefusedMessage = (isUnique: true | undefined): string =>
-  `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and this insert does not crash on that.`;
+  `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and no crash on that was found.`;
 
 /** Whether an external request between the lookup and the insert or commit widens the race window from microseconds to seconds. */
 function hasRequestInRaceWindow(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {

@@ -19,7 +19,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
-import { logBadNodes } from './edits/timeout';
+import { logBadNodes } from './edits/bad-nodes';
 
 const multicalls = functionsWhere(({ failures }) => failures);
 

@@ -1,13 +1,12 @@
 import { blockedCallerOf } from '../../analysis/processes/entry-points';
 import { waitLimitOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { callingOrCapturingClausesOf, clausesCalledBy, reachedFrom } from '../../analysis/values/data-flow';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { callsWithoutTimeout, isInRpcWrapper, isInteractive, noTimeoutFunctions, targetsLocalNode } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
-import { finiteTimeoutSuggestions, timeoutSuggestions } from './edits/timeout';
+import { timeoutSuggestions } from './edits/timeout';
 
 export default {
   id: 'rpc-infinite-timeout',
@@ -22,14 +21,13 @@ export default {
   *check(file, context) {
     const unbounded = callsWithoutTimeout(file).filter((call) => !targetsLocalNode(file, call) && !isInRpcWrapper(file, call, context));
     for (const call of unbounded) {
-      const calls = unbounded.length > maxCallsForSuggestions ? undefined : [call, ...callsSharingCaller(file, call, unbounded)];
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
         range: call.callee,
         message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${describeBlockedCaller(file, call, context)} forever. ${advice}.`,
         ...callerDependentFields(file, call, context),
-        suggestions: () => (calls ? timeoutSuggestions(file, calls, context.project) : []),
+        suggestions: () => timeoutSuggestions(file, call, context.project),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
@@ -39,37 +37,10 @@ export default {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${describeBlockedCaller(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
         ...callerDependentFields(file, call, context),
-        suggestions: () => finiteTimeoutSuggestions(file, call, context.project),
       };
     }
   },
 } satisfies Rule;
-
-/** A file with more calls that lack a timeout gets no edits for them, because grouping the calls by caller takes quadratic time. */
-const maxCallsForSuggestions = 40;
-
-/**
- * Returns the other calls that block the same caller: those in the function, its local callers, and all their callees. A callback's clauses
- * count together, since they share a process.
- */
-function callsSharingCaller(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
-  const own = functionClauseOf(file, call);
-  if (!own || all.length === 1) return [];
-  const callers = reachedFrom([own], ({ def }) => callingOrCapturingClausesOf(file, def));
-  const run = reachedFrom(
-    [...callers].flatMap((clause) => (clause.def.callback ? clause.def.clauses : [clause])),
-    (clause) => calleesOf(clause, file),
-  );
-  return all.filter((other) => other !== call && run.has(functionClauseOf(file, other) as FunctionClause));
-}
-
-const calleesOf = onceFor((clause: FunctionClause, file: FileFacts): readonly FunctionClause[] =>
-  exprsIn(file, clause).flatMap((e) => {
-    if (e.kind === 'capture')
-      return e.module === clause.def.module.name ? (findFunction(clause.def.module, e.name, e.arity)?.clauses ?? []) : [];
-    return clausesCalledBy(file, e).flatMap((called) => functionClauseOf(file, called) ?? []);
-  }),
-);
 
 function describeBlockedCaller(file: FileFacts, call: Call, { project }: Context): string {
   const waiter = blockedCallerOf(codeAround(file, project), file, call);

@@ -4,9 +4,8 @@ import { descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { manifestKindOf } from '../../project/manifests';
-import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isDevOrExampleConfig } from './analysis/cookies';
+import { cookieSetters, cookiesInCode, cookiesInManifests, isDevOrExampleConfig } from './analysis/cookies';
 import { isConditional, isOpenGossip } from './analysis/gossip';
 import { isLocalComposeCookie } from './analysis/local-compose';
 import { untrustedSource } from './analysis/untrusted';
@@ -36,7 +35,9 @@ export default {
     const cookies = cookiesInCode(file, context.project);
     for (const cookie of cookies)
       yield {
-        ...hardCodedCookieFinding(cookie, context.project, cookies),
+        range: cookie.range,
+        message: cookieMessage,
+        suggestions: () => suggestCookieFromEnv(cookie, cookies, context.project),
         ...(cookie.kind === 'release' && { severity: 'info' as const }),
       };
     for (const topology of topologiesIn(file)) yield* checkGossipSecret(file, context, topology);
@@ -49,19 +50,14 @@ export default {
 
   *checkProject(project) {
     // Only `info`: people who can read the repository usually cannot reach the distribution port.
-    for (const cookie of cookiesInManifests(project)) {
-      const { path, value } = cookie;
+    for (const { path, range, value } of cookiesInManifests(project)) {
       const strict = manifestKindOf(path) === 'yaml' && isLocalComposeCookie(path, project.textOf(path) ?? '', value);
-      yield { ...hardCodedCookieFinding(cookie, project), path, severity: 'info', ...(strict && { strict }) };
+      yield { path, range, message: cookieMessage, severity: 'info', ...(strict && { strict }) };
     }
   },
 } satisfies Rule;
 
-const hardCodedCookieFinding = (cookie: Cookie, project: ProjectFacts | undefined, others: readonly Cookie[] = []): Finding => ({
-  range: cookie.range,
-  message: 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.',
-  suggestions: () => suggestCookieFromEnv(cookie, others, project),
-});
+const cookieMessage = 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.';
 
 function* checkGossipSecret(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
   if (!topology.strategy || !isOpenGossip(file, context, topology)) return;

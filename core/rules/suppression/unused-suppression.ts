@@ -7,7 +7,7 @@ export default {
   id: 'unused-suppression',
   summary: 'A suppression comment suppresses nothing.',
   category: 'correctness',
-  severity: 'warning',
+  severity: 'info',
   fixable: 'safe',
   hasSuggestions: true,
   triggers: { words: ['netsplit'] },

@@ -9,7 +9,6 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodesCode, nodesSetting, placeholderValue, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -17,14 +16,6 @@ import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
 
 const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
-
-const mnesiaNodesSetting = nodesSetting('mnesia_nodes');
-
-function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
-  const visible = replaceableNodeList(file, nodes);
-  const configured = configuredNodesCode(file, project, mnesiaNodesSetting.key);
-  return visible && configured ? replace(visible.range, configured) : undefined;
-}
 
 /** Suggests `majority: true` for all the tables in one edit, because the rule reports only a project's first table. */
 export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
@@ -38,38 +29,21 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
       return entry || [];
     }),
   );
-  if (majority.length === 0) return [];
-  const copies = tables.flatMap((table) => table.copies.map(({ value }) => value));
-  const thirdNode = placeholderValue(file, project, 'third_mnesia_node', 'the name of the third node');
-  // With two replicas a majority needs both, so one node going down would stop all writes.
-  const third = uniqueEdits(
-    tables.flatMap(({ copies: [only, more] }) => {
-      const nodes = only && !more ? definitionOf(file, only.value) : undefined;
-      return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, thirdNode.code)) || [];
-    }),
-  );
-  if (third.length > 0)
-    return suggestTemplate({ title: 'Add a third replica and require a majority', caveat: thirdNode.request }, ...third, ...majority);
+  // A node that boots alone is a majority of the visible nodes. With two replicas, one failure would stop all writes.
+  const isHarmful = (table: MnesiaTable): boolean =>
+    table.copies.some(({ value }) => replaceableNodeList(file, value)) || listedReplicasOf(file, table).length === 2;
+  if (majority.length === 0 || tables.some(isHarmful)) return [];
   const hasDirtyWrites = project.code.mayCall(':mnesia.dirty_write');
-  const hasThreeReplicas = tables.every((table) => table.copies.flatMap(({ value }) => listedNodes(file, value)).length >= 3);
+  const hasThreeReplicas = tables.every((table) => listedReplicasOf(file, table).length >= 3);
   const remaining = hasDirtyWrites
     ? 'Move the dirty writes into transactions: they skip the check.'
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
   const caveat = hasThreeReplicas ? remaining : `${threeReplicasCaveat} ${remaining}`;
-  const configured = uniqueEdits(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
-  // Replicas must not come from the visible nodes: a node that boots alone would be its own majority.
-  if (configured.length === 0)
-    return copies.some((nodes) => replaceableNodeList(file, nodes))
-      ? []
-      : [{ title: 'Pass majority: true', caveat, class: hasThreeReplicas && !hasDirtyWrites ? 'fix' : 'template', edits: majority }];
-  const label = { title: 'Require a majority of the configured nodes', caveat: `Set the same list on every node. ${caveat}` };
-  return withSetting(file, project, mnesiaNodesSetting, suggestTemplate(label, ...configured, ...majority));
+  return [{ title: 'Pass majority: true', caveat, class: hasThreeReplicas && !hasDirtyWrites ? 'fix' : 'template', edits: majority }];
 }
 
-function listedNodes(file: FileFacts, nodes: Expr): readonly Expr[] {
-  const list = definitionOf(file, nodes);
-  return list.kind === 'list' ? list.items : [];
-}
+const listedReplicasOf = (file: FileFacts, { copies }: MnesiaTable): readonly Expr[] =>
+  copies.map(({ value }) => definitionOf(file, value)).flatMap((list) => (list.kind === 'list' ? list.items : []));
 
 /** Suggests calling `change_table_majority` before the `add_table_copy/3` at `callee`, which takes no options itself. */
 export function changeMajoritySuggestions(file: FileFacts, callee: Range): readonly Suggestion[] {

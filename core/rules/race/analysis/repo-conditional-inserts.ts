@@ -8,6 +8,8 @@ import { type Code, codeAround } from '../../../analysis/summaries/project-code'
 import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import { usesOfValue } from '../../../analysis/values/result-branches';
 import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledModuleOf, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
@@ -34,7 +36,7 @@ export interface ConditionalInsert extends RowLookup {
   /** The code that runs where no row is found. */
   readonly branch: Expr;
   /**
-   * Whether a conflict raises instead of returning an error: with `insert!`, or with a bare struct, which declares no unique constraint.
+   * Whether a conflict raises: with `insert!`, with a bare struct, which declares no unique constraint, or if no pattern matches the error.
    */
   readonly raises: boolean;
   /** Whether the insert has an `on_conflict` option, or unknown options that may include one. */
@@ -67,7 +69,9 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
         const made = isRepoCall(insert)
           ? insertOf(file, insert, code)
           : mayReach(insert, repoInsertPattern, 1) && insertInHelper(code, file, calleeOf(insert), search.schema);
-        if (made && made.schema === search.schema) return [{ asked, insert, branch, ...made, ...search }];
+        if (!made || made.schema !== search.schema) continue;
+        const raises = made.raises || (made.isReturned && failsMatchOnError(file, insert));
+        return [{ asked, insert, branch, isUpsert: made.isUpsert, raises, ...search }];
       }
     }
     return [];
@@ -81,11 +85,11 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
 function insertInHelper(code: Code, file: FileFacts, helper: Callee, schema: string) {
   const steps = calleesOf(code, { calls: `${helper.module}.${helper.name}`, arity: helper.arity }).flatMap((fn) => fn.steps);
   const inner = steps.filter((step) => step.under.length === 0 && code.mayReach(step.calls, repoInsertPattern, 0));
-  const all = [helper, ...inner.flatMap((step) => calleesOf(code, step))].flatMap(
-    (fn) => lookUpDefinitionData(file, code, fn, lookupsAndInsertsIn) ?? [],
-  );
-  const first = all.flatMap(({ accesses }) => accesses).find((access) => access.schema === schema);
-  return first && 'raises' in first ? first : undefined;
+  const accessesOf = (fn: Callee) => lookUpDefinitionData(file, code, fn, lookupsAndInsertsIn)?.accesses ?? [];
+  const direct = accessesOf(helper);
+  const first = [...direct, ...inner.flatMap((step) => calleesOf(code, step)).flatMap(accessesOf)].find((each) => each.schema === schema);
+  // The helper may handle an error that its callee returns.
+  return first && 'raises' in first ? { ...first, isReturned: first.isReturned && direct.includes(first) } : undefined;
 }
 
 /** Returns, per function, its lookups and inserts (`accesses`), and the lookup that is its only result, if any (`search`). */
@@ -115,8 +119,16 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
   const [row, options] = call.args;
   if (!row || !/^insert!?$/.test(call.name)) return undefined;
   const isUpsert = keywordPair(options, 'on_conflict') !== undefined || options?.kind === 'variable';
-  const raises = (call.name === 'insert!' || definitionOf(file, row).kind === 'map') && !enclosingRunnersOf(file, call).includes('rescue');
-  return { schema: queryOf(file, row, code).schema, isUpsert, raises };
+  const fails = call.name === 'insert!' || definitionOf(file, row).kind === 'map' || failsMatchOnError(file, call);
+  const raises = fails && !enclosingRunnersOf(file, call).includes('rescue');
+  const isReturned = usesOfValue(file, call).every(({ kind }) => kind === 'returned');
+  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned };
 }
+
+/** Whether an `{:error, changeset}` from the call raises in a `=` or a `case`. A `with` passes it on. */
+const failsMatchOnError = (file: FileFacts, call: Call): boolean =>
+  usesOfValue(file, call).some(
+    (use) => use.kind === 'matched' && use.at.kind !== 'arrow' && !use.patterns.some((pattern) => mayMatch(pattern, ['error', undefined])),
+  );
 
 const isLiteral = (e: Expr): boolean => e.kind === 'integer' || e.kind === 'attribute' || stringValue(e) !== undefined;

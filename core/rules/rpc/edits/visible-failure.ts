@@ -16,7 +16,7 @@ import { contains } from '../../../text/positions';
 import { continuesAfter } from './failure-flow';
 
 /** The file that the failure has reached, `hops` callers away from the call. */
-export interface FailureScope {
+interface FailureScope {
   readonly code: Code;
   readonly file: FileFacts;
   readonly hops?: number;
@@ -25,15 +25,15 @@ export interface FailureScope {
 /** A value that reports a failure: a tuple such as `{:badrpc, :timeout}`, `{replies, bad_nodes}`, or a collection that holds one. */
 type FailureValue = readonly Shape[] | 'pair' | 'list';
 
-/** Whether an error or exit in `e` is either not caught, or handled as a failure. */
-export function isRaiseVisible(scope: FailureScope, e: Expr, kind: 'error' | 'exit', reason?: Shape): boolean {
+/** Whether an error raised in `e` is either not caught, or handled as a failure. */
+export function isRaiseVisible(scope: FailureScope, e: Expr, reason?: Shape): boolean {
   for (const [above, below] of ancestorPairsOf(scope.file, e)) {
     if (above.kind !== 'try' || above.body !== below) continue;
-    const caught = above.catch.filter(({ patterns }) => patterns[1] && mayMatch(patterns[0], kind) && mayMatch(patterns[1], reason));
-    const handlers = kind === 'error' ? [...above.rescue, ...caught] : caught;
+    const caught = above.catch.filter(({ patterns }) => patterns[1] && mayMatch(patterns[0], 'error') && mayMatch(patterns[1], reason));
+    const handlers = [...above.rescue, ...caught];
     if (handlers.length > 0) return handlers.every((clause) => handlesAsFailure(scope, above, clause));
   }
-  return holdsInCallers(scope, e, (caller, use) => isRaiseVisible(caller, use, kind, reason));
+  return holdsInCallers(scope, e, (caller, use) => isRaiseVisible(caller, use, reason));
 }
 
 /** Whether the failure is visible when it is the value of `e`. */
@@ -47,7 +47,7 @@ export function isResultVisible(scope: FailureScope, e: Expr, failure: FailureVa
   if (Array.isArray(use)) return use.some((next) => isResultVisible(scope, next, failure));
   if (use.kind === 'operand') {
     const { by } = use;
-    if (rejectsTuples(by)) return isRaiseVisible(scope, by, 'error');
+    if (rejectsTuples(by)) return isRaiseVisible(scope, by);
     if (by.kind === 'for') return by.body === e && isResultVisible(scope, by, 'list');
     const clauses = by.kind === 'call' && by.args.length === 1 ? clausesCalledBy(file, by) : [];
     return clauses.length > 0 && isMatchVisible(scope, by, clauses, failure);
@@ -57,7 +57,7 @@ export function isResultVisible(scope: FailureScope, e: Expr, failure: FailureVa
   if (clauses) return isMatchVisible(scope, at, clauses, failure);
   if (mayAccept({ patterns, guard: at.kind === 'arrow' ? at.guard : undefined }, failure))
     return failure === 'pair' && areBadNodesVisible(scope, patterns[0]);
-  if (at.kind === 'match') return isRaiseVisible(scope, at, 'error');
+  if (at.kind === 'match') return isRaiseVisible(scope, at);
   const holder = parentOf(file, at);
   if (holder?.kind !== 'with') return false;
   return holder.otherwise.length > 0 ? isMatchVisible(scope, holder, holder.otherwise, failure) : isResultVisible(scope, holder, failure);
@@ -111,7 +111,7 @@ function isMatchVisible(scope: FailureScope, branching: Expr, clauses: readonly 
     if (!(isPassedOn ? isResultVisible(scope, branching, failure) : handlesAsFailure(scope, branching, clause))) return false;
     if (typeof failure !== 'string' && !clause.guard) return true;
   }
-  return isRaiseVisible(scope, branching, 'error');
+  return isRaiseVisible(scope, branching);
 }
 
 /** Whether the `bad_nodes` of the pattern `{replies, bad_nodes}` are returned, or tested by an `if` that can fail. */
@@ -128,7 +128,7 @@ function areBadNodesVisible(scope: FailureScope, pattern: Expr | undefined): boo
  * Whether a branch raises, or ends the work with an error or the reason. Logging is enough only in a callback that replies to nobody:
  * elsewhere the caller would still see a success.
  */
-export function handlesAsFailure(scope: FailureScope, branching: Expr, { patterns, body }: Pick<Clause, 'patterns' | 'body'>): boolean {
+function handlesAsFailure(scope: FailureScope, branching: Expr, { patterns, body }: Pick<Clause, 'patterns' | 'body'>): boolean {
   const { file } = scope;
   const results = resultsOf(body).filter((e) => !alwaysAborts(e) && calledName(e) !== 'Kernel.reraise');
   if (results.length === 0) return true;
@@ -143,7 +143,7 @@ export function handlesAsFailure(scope: FailureScope, branching: Expr, { pattern
 }
 
 /** Whether neither the function nor its callers discard the value. */
-export function isKept(scope: FailureScope, e: Expr): boolean {
+function isKept(scope: FailureScope, e: Expr): boolean {
   const fn = e.kind === 'capture' ? e : enclosing(scope.file, e, 'fn');
   if (fn) return isMappedVisibly(scope, fn);
   return usesOfValue(scope.file, e).some(({ kind }) => (kind === 'returned' ? holdsInCallers(scope, e, isKept) : kind !== 'unused'));

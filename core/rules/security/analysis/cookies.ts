@@ -15,8 +15,8 @@ import type { Place } from '../../../text/positions';
 export type Cookie = Place & { readonly value: string } & (
     | { readonly kind: 'call'; readonly file: FileFacts; readonly call: Call }
     // Set under `releases:` in `mix.exs`, where `RELEASE_COOKIE` can still override it.
-    | { readonly kind: 'release'; readonly file: FileFacts }
-    | { readonly kind: 'manifest'; readonly setting: ProjectFacts['release'][number] }
+    | { readonly kind: 'release' }
+    | { readonly kind: 'manifest' }
   );
 
 export const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
@@ -26,11 +26,10 @@ export const isDevOrExampleConfig = (path: string): boolean =>
   environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
 
 export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
-  project.release.flatMap((setting) => {
-    const { name, value, path, valueRange: range } = setting;
+  project.release.flatMap(({ name, value, path, valueRange: range }) => {
     const isCookie = name === '-setcookie' || name === 'RELEASE_COOKIE';
     return range && isCookie && isLiteralCookie(value) && !isDevOrSamplePath(path) && !isDistributionOff(project)
-      ? { kind: 'manifest', path, range, value, setting }
+      ? { kind: 'manifest', path, range, value }
       : [];
   });
 
@@ -44,7 +43,7 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
     // Unlike other releases, Nerves firmware boots without distribution.
     if (mix?.dependencies.some(({ name }) => name === 'nerves') && !(project && showsDistribution(project))) return [];
     if (project && isDistributionOff(project)) return [];
-    return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path, file })) ?? [];
+    return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path })) ?? [];
   }
   // Skip scripts outside `config/`: they are run manually, mostly as experiments.
   if (path.endsWith('.exs') && !/(?:^|\/)config\//.test(path)) return [];

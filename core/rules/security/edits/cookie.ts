@@ -1,4 +1,4 @@
-/** A suggestion that replaces a hard-coded cookie with an environment variable. */
+/** A suggestion that replaces a hard-coded cookie in Elixir source with an environment variable. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { isOwnNodeCall } from '../../../analysis/values/known-functions';
@@ -8,9 +8,8 @@ import { replace } from '../../../lint/edits/basic';
 import { suggestTemplate } from '../../../lint/edits/code';
 import { removeLines, withoutOwnPath } from '../../../lint/edits/lists';
 import type { Suggestion } from '../../../lint/rule';
-import { manifestKindOf } from '../../../project/manifests';
 import type { ProjectFacts } from '../../../project/project';
-import { contains, type Place, type Range, type TextEdit } from '../../../text/positions';
+import { contains, type Place, type TextEdit } from '../../../text/positions';
 import {
   type Cookie,
   cookiesInCode,
@@ -34,9 +33,11 @@ export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], 
   // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);
   const inCode = files.flatMap((file) => (isDevOrExampleConfig(file.path) ? [] : cookiesInCode(file, project)));
-  const all = [cookie, ...beside, ...inCode, ...(project ? cookiesInManifests(project) : [])].filter(({ value }) => value === cookie.value);
-  const variable = all.every(isPeerCookie) ? 'PEER_COOKIE' : 'RELEASE_COOKIE';
-  const edits = all.flatMap((each) => editsAt(each, variable, project).map((edit) => edit && { ...edit, path: each.path }));
+  const all = [cookie, ...beside, ...inCode].filter(({ value }) => value === cookie.value);
+  const calls = all.filter((each) => each.kind === 'call');
+  if (calls.length < all.length || (project && cookiesInManifests(project).some(({ value }) => value === cookie.value))) return [];
+  const variable = calls.some(({ call }) => call.args.slice(0, -1).every(isOwnNodeCall)) ? 'RELEASE_COOKIE' : 'PEER_COOKIE';
+  const edits = calls.flatMap(({ file, call, path }) => replaceCookieInCall(file, call, variable).map((edit) => edit && { ...edit, path }));
   const isEdited = ({ path, range }: Place): boolean => edits.some((edit) => edit?.path === path && contains(edit.range, range));
   if (project && !mentionsOf(cookie.value, project).every(isEdited)) return [];
   const distinct = new Map(edits.map((edit) => [`${edit?.path} ${edit?.range.start}`, edit]));
@@ -45,13 +46,6 @@ export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], 
     { title: 'Read the cookie from the environment', caveat: `Set \`${variable}\` to a new secret wherever a node starts.${others}` },
     ...withoutOwnPath(cookie.path, [...distinct.values()]),
   );
-}
-
-const isPeerCookie = (cookie: Cookie): boolean => cookie.kind === 'call' && !cookie.call.args.slice(0, -1).every(isOwnNodeCall);
-
-function editsAt(cookie: Cookie, variable: string, project: ProjectFacts | undefined): Edits {
-  if (cookie.kind === 'call') return replaceCookieInCall(cookie.file, cookie.call, variable);
-  return [cookie.kind === 'manifest' && project ? replaceCookieInManifest(project, cookie.setting, cookie.range) : undefined];
 }
 
 /** Replaces the literal passed to `Node.set_cookie`, following variables and attributes to its definition. */
@@ -82,24 +76,4 @@ function isInBody(file: FileFacts, e: Expr): boolean {
       return false;
   }
   return functionClauseOf(file, e) !== undefined;
-}
-
-/**
- * Replaces the cookie with a required `RELEASE_COOKIE`. Edits only files that can fail on a missing variable: shell scripts, Compose files,
- * and the `vm.args` template of Nerves firmware.
- */
-function replaceCookieInManifest(
-  project: ProjectFacts,
-  { name, path, range }: ProjectFacts['release'][number],
-  value: Range,
-): TextEdit | undefined {
-  const text = project.textOf(path) ?? '';
-  const isQuoted = range.end > value.end && /["']/.test(text[value.start - 1] ?? '');
-  const word = isQuoted ? { start: value.start - 1, end: value.end + 1 } : value;
-  const required = `\${RELEASE_COOKIE:?}`;
-  const kind = manifestKindOf(path);
-  if (kind === 'flags' && project.dependencies.has('nerves')) return replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>');
-  if (name === '-setcookie') return undefined;
-  if (kind === 'shell' || kind === 'script') return replace(word, `"${required}"`);
-  return kind === 'yaml' && /^services:/m.test(text) ? replace(value, required) : undefined;
 }
