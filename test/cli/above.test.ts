@@ -37,7 +37,7 @@ test('without `.git`, manifests are read from a parent folder that looks like a 
 test('a hard-coded cookie gets no suggestion if the repository has a second Mix project', async (t) => {
   const root = fixture(t, '../projects/monorepo');
   git(root, 'init');
-  write(root, { 'backend/rel/env.sh.eex': 'export RELEASE_COOKIE=pYSQXPnK7mk\n' });
+  write(root, { 'backend/lib/cookie.ex': 'defmodule Cookie do\n  def set, do: Node.set_cookie(:pYSQXPnK7mk)\nend\n' });
   const check = ['check', '--format', 'json', '--fail-on', 'never'];
   const report = async () => (await netsplit(check, { cwd: path.join(root, 'backend') })).stdout;
   assert.match(await report(), /Read the cookie from the environment/);

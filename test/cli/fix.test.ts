@@ -15,8 +15,8 @@ ${elapsedSource}`;
 test('--fix applies safe fixes and reports what remains', async (t) => {
   const cwd = directory(t, { 'a.ex': safeAndUnsafeSource, 'clean.ex': cleanSource });
   const { status, stdout, stderr } = await netsplit(['check', '--fix'], { cwd });
-  assert.equal(status, 1);
-  assert.match(stdout, /^a\.ex:1:12: warning\[unused-suppression\] [^\n]*\n$/);
+  assert.equal(status, 0);
+  assert.match(stdout, /^a\.ex:1:12: info\[unused-suppression\] [^\n]*\n$/);
   assert.match(stderr, /^netsplit: fixed 1 finding in 1 file\.$/m);
   assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource.replace(elapsedSource, fixedElapsedSource));
   const again = await netsplit(['check', '--fix'], { cwd });

@@ -122,7 +122,7 @@ test('concise: one line for each finding', async (t) => {
   const lines = stdout.trimEnd().split('\n');
   assert.equal(lines.length, 4);
   for (const line of lines) assert.match(line, /^lib\/shop\/\w+\.ex:\d+:\d+: (error|warning)\[[a-z-]+\] \S.*$/);
-  assert.equal(stderr, 'netsplit: 1 error, 3 warnings in 5 files (1 suppressed).\n');
+  assert.equal(stderr, 'netsplit: 1 error, 2 warnings, 1 info in 5 files (1 suppressed).\n');
 });
 
 test('json: has exactly the documented fields', async (t) => {
@@ -226,7 +226,7 @@ test('sarif: valid, with rules, related places, fixes and suppressions', async (
     ['quorum-half-is-not-majority', 'error', at('lib/shop/leader.ex', 3, 5, 'length(acks) >= div(length(nodes), 2)'.length)],
     ['clock-wall-elapsed', 'warning', at('lib/shop/leader.ex', 10, 5, 'Time.diff(Time.utc_now(), start)'.length)],
     ['clock-wall-elapsed', 'warning', at('lib/shop/stock.ex', 7, 12, 'Time.diff(Time.utc_now(), start, :millisecond)'.length)],
-    ['unused-suppression', 'warning', at('lib/shop/stock.ex', 11, 36, 'clock-wall-elapsed'.length)],
+    ['unused-suppression', 'note', at('lib/shop/stock.ex', 11, 36, 'clock-wall-elapsed'.length)],
     // The cart emoji earlier on the line counts as two UTF-16 code units.
     ['clock-wall-elapsed', 'warning', at('lib/shop/wide.ex', 5, 14, 'Time.diff(Time.utc_now(), start)'.length)],
   ]);

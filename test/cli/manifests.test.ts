@@ -136,7 +136,7 @@ test("disable comments work in each manifest's own comment syntax", async (t) =>
     'Dockerfile:2:20: info[cluster-secrets]',
     'deploy/app.yaml:14:36: info[suppression-without-reason]',
     'deploy/quoted.yaml:14:23: info[cluster-secrets]',
-    'fly.toml:4:34: warning[unused-suppression]',
+    'fly.toml:4:34: info[unused-suppression]',
   ]);
   const { stderr } = await netsplit(['check', '--format', 'concise'], { cwd });
   assert.match(stderr, /6 suppressed/);

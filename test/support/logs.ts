@@ -193,6 +193,7 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
     '[error] event=connect_to_remote_server peer="shop@10.0.0.7" result=failure reason="econnrefused"',
     'gen-rpc-port-unreachable',
   ],
+  'another reason': ["Protocol 'inet_tcp': register/listen error: badarg", 'listen-option-rejected'],
   'no such family': ["Protocol 'inet6_tcp': register/listen error: eafnosupport", 'listen-address-unavailable'],
   'no network': ["Protocol 'inet_tcp': register/listen error: enetunreach", 'network-not-ready'],
   'a taken name': ["Protocol 'inet_tcp': the name shop@web seems to be in use by another Erlang node", 'name-in-use'],

@@ -71,9 +71,10 @@ function needsLongNames(dialer: DiscoveryDialer): boolean {
   );
 }
 
-/** Whether no file of the project sets the distribution mode. A source outside it, such as an `env_file` or a Secret, still may. */
-const isDistributionUnset = ({ distribution, container }: Node): boolean =>
-  distribution.place ? distribution.place === container?.unread?.place : distribution.value === 'short';
+/** Whether the image or a manifest sets the distribution mode. Compose does not count: it often runs an image that is also deployed elsewhere. */
+const choosesDistribution = ({ distribution, container }: Node): boolean =>
+  container?.platform !== 'compose' &&
+  (container?.variables.has('RELEASE_DISTRIBUTION') || (distribution.value !== undefined && distribution.place !== undefined));
 
 const buildOf = ({ image }: Node) =>
   relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
@@ -87,11 +88,15 @@ function leftOutSettingOf({ ignoredScript }: Node): Place | undefined {
 const evidenceOfLeftOut = (node: Node, setting: Place) => [...buildOf(node), ...relatedLocation(setting, 'This is not in the release.')];
 
 /** A script that names the node shows that a cluster is wanted, even if the environment is not in the repository. */
-function checkScriptInImage({ node, peers, configured, project }: CheckContext): Problem | undefined {
+function checkScriptInImage({ node, peers, project }: CheckContext): Problem | undefined {
   const setting = leftOutSettingOf(node);
   if (!setting || node.mixStart || !node.ignoredScript?.facts.settings.some(({ name }) => name === 'RELEASE_NODE')) return undefined;
-  if (!isDistributionUnset(node) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
-  const dialer = configured.find(needsLongNames) ?? configured[0];
+  const isSetElsewhere = project.release.some(
+    ({ name, value, path }) => name === 'RELEASE_DISTRIBUTION' && value === 'name' && path !== setting.path,
+  );
+  if (isSetElsewhere || peers.some((peer) => peer.distribution.value === 'long') || choosesDistribution(node)) return undefined;
+  // The same place for all deployments, so that it is reported once.
+  const dialer = node.dialers.find(({ finder }) => finder.byAddress) ?? node.dialers[0];
   if (!dialer && !mayConnectWithoutDiscovery(project)) return undefined;
   // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
   return {

@@ -291,6 +291,18 @@ test('the minimum OTP is the lowest pinned version, or else, and always for a pa
   assert.equal(project({ 'lib/a.ex': 'defmodule A do\nend' }).otp, undefined);
 });
 
+test('`package:` makes no library of a project that has runtime configuration and starts an endpoint', () => {
+  const isLibrary = (child: string, config: string): boolean =>
+    project({
+      'mix.exs': 'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, package: []]\nend',
+      'lib/a.ex': `defmodule A do\n  use Application\n  def start(_, _), do: Supervisor.start_link([${child}], strategy: :one_for_one)\nend`,
+      [config]: 'import Config',
+    }).package !== undefined;
+  assert.equal(isLibrary('AWeb.Endpoint', 'config/runtime.exs'), false);
+  assert.equal(isLibrary('AWeb.Endpoint', 'config/test.exs'), true);
+  assert.equal(isLibrary('A.Cache', 'config/runtime.exs'), true);
+});
+
 test("an umbrella's facts combine the applications, dependencies and config of the root and its children", () => {
   const app = (name: string, deps: string): string =>
     `defmodule ${name}.MixProject do\n  use Mix.Project\n  def project, do: [app: :${name.toLowerCase()}, deps: ${deps}]\nend`;

@@ -350,6 +350,24 @@ const cases: readonly Case[] = [
   ['IPv6 without fly.toml', longNameScript(flyName), [], ['address-family-unknown', 'cookie-unknown']],
   ['a cookie with a sign, in a script', script('export RELEASE_COOKIE="-abc"'), ['cookie-read-as-flag']],
   ['a cookie with a sign, in mix.exs', { 'mix.exs': mix(', releases: [shop: [cookie: "+abc"]]') }, ['cookie-read-as-flag']],
+  [
+    'an override changes one of two cookies',
+    {
+      ...gossip,
+      ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: a'),
+      'compose.prod.yaml': 'services: {n1: {environment: [RELEASE_COOKIE=b]}}',
+    },
+    ['cookies-differ'],
+  ],
+  [
+    'two cookies, and an override that only names images',
+    {
+      ...gossip,
+      ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: b'),
+      'compose.prod.yaml': 'services: {n0: {image: shop}, n1: {image: shop}}',
+    },
+    ['cookies-differ'],
+  ],
   ['two cookies', { ...gossip, ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: b') }, ['cookies-differ']],
   ['no cookie', { ...dns, ...podIpNameScript, ...k8s(workload({ env: podIp })) }, [], ['cookie-per-build']],
   ['a fixed port for every command', script(`export ERL_AFLAGS="${ports}"`), ['fixed-port-shared']],

@@ -30,11 +30,16 @@ test('Compose: the services of an override and of its base are one cluster', () 
 });
 
 test('Compose: what only the base has is uncertain if the other file can run alone', () => {
-  const cookieWith = (line: string) =>
-    displayText(containersOf({ ...cluster, 'compose.prod.yaml': services(line) })[0]?.variables.get('RELEASE_COOKIE')?.value ?? []);
+  const cookieIn = (files: Files, where: string) => {
+    const found = containersOf({ ...cluster, ...files }).find(({ environment, names }) => `${environment} ${names[0]}` === where);
+    return displayText(found?.variables.get('RELEASE_COOKIE')?.value ?? []);
+  };
+  const cookieWith = (line: string, where = 'prod a') => cookieIn({ 'compose.prod.yaml': services(line) }, where);
   assert.equal(cookieWith('a: {build: .}'), '<unknown>');
   assert.equal(cookieWith('a: {restart: always}'), 'one');
-  assert.equal(cookieWith('migrate: {build: ., command: bin/migrate}'), '<unknown>');
+  assert.equal(cookieWith('a: {image: shop}', 'compose.yaml a'), 'one');
+  assert.equal(cookieWith('a: {image: shop, environment: {RELEASE_COOKIE: two}}', 'compose.yaml a'), '<unknown>');
+  assert.equal(cookieWith('a: {image: shop, environment: {RELEASE_COOKIE: two}}'), 'two');
   for (const needed of ['[b]', '{b: {condition: service_started}}'])
     assert.equal(cookieWith(`migrate: {build: ., command: bin/migrate, depends_on: ${needed}}`), 'one');
   assert.equal(cookieWith('proxy: {image: nginx}'), 'one');
@@ -45,32 +50,27 @@ test('Compose: what only the base has is uncertain if the other file can run alo
     [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {image: redis}') }, '<unknown>'],
     [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {restart: always}') }, 'one'],
     [{ 'compose.prod.yaml': needsB, 'tools/compose.yaml': services('b: {image: redis}') }, 'one'],
-  ] as const) {
-    const a = containersOf({ ...cluster, ...files }).find(({ environment, names }) => environment === 'prod' && names[0] === 'a');
-    assert.equal(displayText(a?.variables.get('RELEASE_COOKIE')?.value ?? []), expected, JSON.stringify(files));
-  }
-  assert.deepEqual(started({ ...cluster, 'compose.prod.yaml': services('a: {build: .}') }), [
-    'prod a?',
-    'compose.yaml b?',
-    'compose.yaml c?',
-  ]);
-  assert.deepEqual(started({ ...cluster, 'compose.prod.yaml': services('web: {build: .}') }), ['prod web']);
+  ] as const)
+    assert.equal(cookieIn(files, 'prod a'), expected, JSON.stringify(files));
 });
 
-test('Compose: a migration replaces no node, and a production file’s own service replaces the base’s', () => {
-  const migrating = started({ ...cluster, 'compose.prod.yaml': services('migrate: {build: ., command: bin/migrate}') });
-  assert.deepEqual(migrating.slice(0, 3), ['prod a', 'prod b', 'prod c']);
+test('Compose: a file that can run alone hides no node of its base', () => {
+  const base = ['a', 'b', 'c'].map((name) => `compose.yaml ${name}`);
+  const startedWith = (line: string) => started({ ...cluster, 'compose.prod.yaml': services(line) }).sort();
+  assert.deepEqual(startedWith('a: {build: .}'), [...base.map((each) => `${each}?`), 'prod a?']);
+  assert.deepEqual(startedWith('web: {build: .}'), [...base, 'prod web']);
+  assert.deepEqual(startedWith('migrate: {build: ., command: bin/migrate}'), [...base, 'prod migrate']);
   const app = 'app: {image: ghcr.io/acme/shop-api, deploy: {replicas: 3}, environment: {RELEASE_NODE: shop@127.0.0.1}}';
-  assert.deepEqual(counts({ 'compose.yaml': services('web: {build: .}'), 'compose.prod.yaml': services(app) }), ['prod 3']);
+  const files = { 'compose.yaml': services('web: {build: .}'), 'compose.prod.yaml': services(app) };
+  assert.deepEqual(counts(files).sort(), ['compose.yaml undefined', 'prod 3']);
 });
 
-test('Compose: a profile counts only if the project does not run without one', () => {
+test('Compose: each profile that adds a node is a deployment', () => {
   const profiled = ['a: {build: ., profiles: [blue]}', 'b: {build: ., profiles: [green]}'];
-  assert.deepEqual(started({ 'compose.prod.yaml': services(...profiled, 'c: {build: .}') }), ['prod c']);
-  assert.deepEqual(started({ 'compose.prod.yaml': services(...profiled, 'db: {image: postgres}') }), [
-    'prod, profile blue a?',
-    'prod, profile green b?',
-  ]);
+  const startedWith = (...lines: readonly string[]) => started({ 'compose.prod.yaml': services(...lines) });
+  assert.deepEqual(startedWith(...profiled, 'db: {image: postgres}'), ['prod, profile blue a?', 'prod, profile green b?']);
+  assert.deepEqual(startedWith('a: {build: .}', profiled[1] ?? ''), ['prod a', 'prod, profile green a?', 'prod, profile green b?']);
+  assert.deepEqual(startedWith('a: {build: .}', 'migrate: {build: ., command: bin/migrate, profiles: [tools]}'), ['prod a']);
 });
 
 const workload = (kind: string, replicas = '3'): string =>

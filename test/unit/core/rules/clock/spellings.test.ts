@@ -440,19 +440,14 @@ const travellingLeases: typeof sharedLeases = {
 };
 
 for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...travellingLeases })) {
-  test(`a shared lease gets no monotonic suggestion, and a skew margin only if this node holds it: ${title}`, () => {
+  test(`a shared lease gets no suggestion: ${title}`, () => {
     const text = `defmodule Lease do\n${code}\nend`;
     const findings = findingsIn(text, others);
     assert.deepEqual(
       findings.map(({ severity }) => severity),
       [title in sharedLeases ? 'info' : 'warning'],
     );
-    const results = resultsOfSuggestions(findings[0]!, {}, text).map(({ files }) => files['lib/example.ex'] ?? '');
-    assert.equal(results.length, title.startsWith('held by this node') ? 1 : 0);
-    for (const result of results) {
-      assert.match(result, /max_clock_skew/);
-      assert.doesNotMatch(result, /monotonic/);
-    }
+    assert.deepEqual(resultsOfSuggestions(findings[0]!, {}, text), []);
   });
 }
 
