@@ -1,12 +1,9 @@
 import { type FileFacts, firstFound } from '../../elixir/facts';
 import { bothOrders, type Expr, isAtom, statementsOf } from '../../elixir/ir';
-import { isInProduction } from '../../project/environment';
-import { formationOf } from '../../project/formation/formation';
 import { appAt, type ProjectFacts } from '../../project/project';
-import type { SuggestedEdit, Suggestion } from '../rule';
+import type { SuggestedEdit } from '../rule';
 import { tabStop } from '../suggestion';
 import { insertAt } from './basic';
-import { elixir } from './code';
 
 const runtimeConfigPath = 'config/runtime.exs';
 
@@ -46,28 +43,6 @@ export function allowsStaticClusterSize(project: ProjectFacts | undefined): bool
   return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
 }
 
-/** Whether an edit may introduce a setting that lists the nodes. Discovered nodes have no stable names, except in a StatefulSet. */
-function allowsStaticNodeList(project: ProjectFacts | undefined): boolean {
-  if (!project || !allowsStaticClusterSize(project)) return !project;
-  const isDiscovered = formationOf(project).deployments.some(({ discovery }) =>
-    discovery.some(({ mechanism, enabled }) => mechanism !== 'hosts' && enabled.kind !== 'unknown' && enabled.value),
-  );
-  return !isDiscovered || project.replicas.some(({ kind }) => kind === 'StatefulSet');
-}
-
-/**
- * Returns code that reads the cluster's nodes from an existing setting, or else from a new one named `key`. Returns undefined if a fixed
- * list does not suit the project.
- */
-export function configuredNodesCode(file: FileFacts, project: ProjectFacts | undefined, key: string): string | undefined {
-  const app = appAtomOf(file, project);
-  const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
-  const known = keys.includes(key) ? key : keys.find((name) => /^(?:cluster_)?nodes$/.test(name));
-  // The configuration of a package is not shipped with it.
-  if (project?.package || (!known && !allowsStaticNodeList(project))) return undefined;
-  return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
-}
-
 const isProductionTest = (e: Expr): boolean =>
   e.kind === 'binary' &&
   e.operator === '==' &&
@@ -95,50 +70,3 @@ export function addRuntimeSetting({ code }: ProjectFacts, setting: string): Sugg
     return end && { ...insertAt(end.at, `\n\n${text}`), path };
   });
 }
-
-/** A setting that production takes from an environment variable. */
-export interface NewSetting {
-  readonly key: string;
-  /** Code for the value, given the code that reads the variable. */
-  parse(text: string): string;
-  /** Code for the value on a node without distribution, in development and tests. */
-  readonly local: string;
-}
-
-/**
- * Adds an edit that defines the setting to each suggestion that reads it, unless production already sets it. Without a
- * `config/runtime.exs`, the caveat asks the user to define it instead.
- */
-export function withSetting(
-  file: FileFacts,
-  project: ProjectFacts | undefined,
-  { key, parse, local }: NewSetting,
-  suggestions: readonly Suggestion[],
-): readonly Suggestion[] {
-  const [app, variable, path] = [appAtomOf(file, project), key.toUpperCase(), runtimeConfigPath];
-  if (project?.config.some((entry) => `:${entry.app}` === app && entry.keys[0] === key && isInProduction(entry))) return suggestions;
-  const end = app.startsWith(':') ? project?.textOf(path)?.trimEnd().length : undefined;
-  const code = elixir`
-    if config_env() == :prod or Node.alive?() do
-      # The eval command of a release also runs this file, and may lack the variable.
-      if ${key} = System.get_env("${variable}") do
-        config ${app}, ${key}: ${parse(key)}
-      end
-    else
-      config ${app}, ${key}: ${local}
-    end`;
-  const added = end === undefined ? [] : [{ ...insertAt(end, `\n\n${code}`), path }];
-  const request = end === undefined ? `Set \`:${key}\` in the configuration.` : `Set \`${variable}\` on every node.`;
-  return suggestions.map((one) =>
-    one.edits.some(({ newText }) => newText.includes(`:${key}`))
-      ? { ...one, caveat: `${request} ${one.caveat ?? ''}`.trim(), edits: [...one.edits, ...added] }
-      : one,
-  );
-}
-
-/** The setting that `configuredNodesCode` reads. */
-export const nodesSetting = (key: string): NewSetting => ({
-  key,
-  parse: (text) => `Enum.map(String.split(${text}, ","), &String.to_atom/1)`,
-  local: '[node()]',
-});

@@ -16,7 +16,7 @@ export const noTimeoutFunctions = functionsWhere(({ endless }) => endless);
 export function callsWithoutTimeout(file: FileFacts): readonly Call[] {
   return callsTo(file, noTimeoutFunctions).filter((call) => {
     const known = libraryFunctionOf(call);
-    if (optionsWithoutTimeout(file, call)) return true;
+    if (hasOptionsWithoutTimeout(file, call)) return true;
     if (!known?.endless?.includes(call.args.length)) return false;
     if (!known.optionalNodes) return true;
     // `multicall(module, function, arguments, timeout)` has four arguments too.
@@ -27,12 +27,11 @@ export function callsWithoutTimeout(file: FileFacts): readonly Call[] {
   });
 }
 
-/** Returns the call's options if they are a map literal without a `timeout` key. */
-export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undefined {
+/** Whether the call's options are a map literal without a `timeout` key. */
+export function hasOptionsWithoutTimeout(file: FileFacts, call: Call): boolean {
   const last = libraryFunctionOf(call)?.timeoutInOptions?.includes(call.args.length) ? call.args.at(-1) : undefined;
   const options = last && definitionOf(file, last);
-  if (options?.kind !== 'map' || options.base) return undefined;
-  return options.pairs.every(({ key }) => key.kind === 'atom' && key.value !== 'timeout') ? options : undefined;
+  return options?.kind === 'map' && !options.base && options.pairs.every(({ key }) => key.kind === 'atom' && key.value !== 'timeout');
 }
 
 /** Whether the target of a remote call is the local node in every branch and for every caller. */

@@ -4,8 +4,5 @@ export default formationRule({
   id: 'release-with-short-names',
   summary: 'Node discovery needs long node names, but the release starts with a short name.',
   hasSuggestions: true,
-  triggers: {
-    words: ['Strategy', 'Kubernetes', 'DNSPoll', 'DNSSRV', 'Rancher', 'DNSCluster', 'Epmd', 'FlyBackend'],
-    manifestWords: ['RELEASE_NODE'],
-  },
+  triggers: { words: ['Strategy', 'DNSCluster', 'FlyBackend'], manifestWords: ['RELEASE_NODE'] },
 });

@@ -38,7 +38,8 @@ export default {
         range: cookie.range,
         message: cookieMessage,
         suggestions: () => suggestCookieFromEnv(cookie, cookies, context.project),
-        ...(cookie.kind === 'release' && { severity: 'info' as const }),
+        // `RELEASE_COOKIE` can still override the cookie in `mix.exs`.
+        ...(!cookie.setter && { severity: 'info' as const }),
       };
     for (const topology of topologiesIn(file)) yield* checkGossipSecret(file, context, topology);
     for (const call of callsTo(file, remoteCallFunctions)) {

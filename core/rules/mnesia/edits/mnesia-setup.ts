@@ -1,5 +1,6 @@
 /** Suggestions for the code that creates a schema and its tables. */
 
+import { unfilteredNodeListBehind } from '../../../analysis/nodes/visible-nodes';
 import { type MnesiaTable, optionOf } from '../../../analysis/stores/mnesia-tables';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -12,7 +13,6 @@ import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
 
 const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
@@ -31,7 +31,7 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   );
   // A node that boots alone is a majority of the visible nodes. With two replicas, one failure would stop all writes.
   const isHarmful = (table: MnesiaTable): boolean =>
-    table.copies.some(({ value }) => replaceableNodeList(file, value)) || listedReplicasOf(file, table).length === 2;
+    table.copies.some(({ value }) => unfilteredNodeListBehind(file, value)) || listedReplicasOf(file, table).length === 2;
   if (majority.length === 0 || tables.some(isHarmful)) return [];
   const hasDirtyWrites = project.code.mayCall(':mnesia.dirty_write');
   const hasThreeReplicas = tables.every((table) => listedReplicasOf(file, table).length >= 3);

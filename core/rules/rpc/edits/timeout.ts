@@ -10,13 +10,13 @@ import { spliceArguments, suggestTemplate } from '../../../lint/edits/code';
 import { defaultTimeout, placeholderValue } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { optionsWithoutTimeout } from '../../../project/usage/remote';
+import { hasOptionsWithoutTimeout } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';
 import { isRaiseVisible, isResultVisible } from './visible-failure';
 
 export function timeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   // Neither `multi_call/2` nor a call that ends in its options takes one more argument.
-  if (optionsWithoutTimeout(file, call) || (call.name === 'multi_call' && call.args.length === 2)) return [];
+  if (hasOptionsWithoutTimeout(file, call) || (call.name === 'multi_call' && call.args.length === 2)) return [];
   if (hasDynamicRemoteFunction(call) || mayWaitLonger(file, call)) return [];
   const { failures, badrpc } = libraryFunctionOf(call) ?? {};
   const scope = { code: codeAround(file, project), file };

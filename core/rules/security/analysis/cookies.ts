@@ -12,12 +12,8 @@ import type { ProjectFacts } from '../../../project/project';
 import { isInteractive } from '../../../project/usage/remote';
 import type { Place } from '../../../text/positions';
 
-export type Cookie = Place & { readonly value: string } & (
-    | { readonly kind: 'call'; readonly file: FileFacts; readonly call: Call }
-    // Set under `releases:` in `mix.exs`, where `RELEASE_COOKIE` can still override it.
-    | { readonly kind: 'release' }
-    | { readonly kind: 'manifest' }
-  );
+/** `setter` is absent for a cookie in a deployment file, or under `releases:` in `mix.exs`. */
+export type Cookie = Place & { readonly value: string; readonly setter?: { readonly file: FileFacts; readonly call: Call } };
 
 export const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
 
@@ -29,7 +25,7 @@ export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
   project.release.flatMap(({ name, value, path, valueRange: range }) => {
     const isCookie = name === '-setcookie' || name === 'RELEASE_COOKIE';
     return range && isCookie && isLiteralCookie(value) && !isDevOrSamplePath(path) && !isDistributionOff(project)
-      ? { kind: 'manifest', path, range, value }
+      ? { path, range, value }
       : [];
   });
 
@@ -43,7 +39,7 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
     // Unlike other releases, Nerves firmware boots without distribution.
     if (mix?.dependencies.some(({ name }) => name === 'nerves') && !(project && showsDistribution(project))) return [];
     if (project && isDistributionOff(project)) return [];
-    return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path })) ?? [];
+    return mix?.cookies.map((cookie) => ({ ...cookie, path })) ?? [];
   }
   // Skip scripts outside `config/`: they are run manually, mostly as experiments.
   if (path.endsWith('.exs') && !/(?:^|\/)config\//.test(path)) return [];
@@ -51,7 +47,7 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
     const cookie = call.args.at(-1);
     const value = cookie && textOf(evaluate(file, cookie));
     if (!cookie || value === undefined || value === 'nocookie' || !runsInProduction(file, call) || isInteractive(file, call)) return [];
-    return { kind: 'call', path, range: cookie.range, value, file, call };
+    return { path, range: cookie.range, value, setter: { file, call } };
   });
 }
 

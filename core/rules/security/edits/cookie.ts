@@ -10,14 +10,7 @@ import { removeLines, withoutOwnPath } from '../../../lint/edits/lists';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type Place, type TextEdit } from '../../../text/positions';
-import {
-  type Cookie,
-  cookiesInCode,
-  cookiesInManifests,
-  isDevOrExampleConfig,
-  mayRunWithoutDistribution,
-  mentionsOf,
-} from '../analysis/cookies';
+import { type Cookie, cookiesInCode, isDevOrExampleConfig, mayRunWithoutDistribution, mentionsOf } from '../analysis/cookies';
 
 type Edits = readonly (TextEdit | undefined)[];
 
@@ -26,18 +19,18 @@ type Edits = readonly (TextEdit | undefined)[];
  * missed, or if another project in the repository may share the cluster. `beside` lists the cookies in the same Elixir file.
  */
 export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
+  if (!cookie.setter || project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
   // A program that needs no cookie would no longer start without one.
   if (project && mayRunWithoutDistribution(project)) return [];
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
   // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);
   const inCode = files.flatMap((file) => (isDevOrExampleConfig(file.path) ? [] : cookiesInCode(file, project)));
-  const all = [cookie, ...beside, ...inCode].filter(({ value }) => value === cookie.value);
-  const calls = all.filter((each) => each.kind === 'call');
-  if (calls.length < all.length || (project && cookiesInManifests(project).some(({ value }) => value === cookie.value))) return [];
+  const calls = [cookie, ...beside, ...inCode].flatMap(({ value, setter }) => (value === cookie.value && setter) || []);
   const variable = calls.some(({ call }) => call.args.slice(0, -1).every(isOwnNodeCall)) ? 'RELEASE_COOKIE' : 'PEER_COOKIE';
-  const edits = calls.flatMap(({ file, call, path }) => replaceCookieInCall(file, call, variable).map((edit) => edit && { ...edit, path }));
+  const edits = calls.flatMap(({ file, call }) =>
+    replaceCookieInCall(file, call, variable).map((edit) => edit && { ...edit, path: file.path }),
+  );
   const isEdited = ({ path, range }: Place): boolean => edits.some((edit) => edit?.path === path && contains(edit.range, range));
   if (project && !mentionsOf(cookie.value, project).every(isEdited)) return [];
   const distinct = new Map(edits.map((edit) => [`${edit?.path} ${edit?.range.start}`, edit]));
