@@ -63,14 +63,14 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     );
   const standsAlone = (path: string, base: string): boolean =>
     mayStandAlone(path, roots.get(path), (name) => isOnlyIn(base, name)) &&
-    (ownContainers(read(path), releases).isSure || ownContainers(read(base, path), releases).containers.some(isNamedIn(path)));
+    (ownContainers(read(path), releases).isSure || namedIn(path, ownContainers(read(base, path), releases).containers).length > 0);
   /** Reads one of two files that may run together or apart. The other one fills its gaps, but a variable counts only if both ways agree. */
   const readEitherWay = (path: string, base: string, override: string): readonly Container[] => {
     const [alone, merged] = [read(path), read(base, override)];
     const own = ownContainers(alone, releases);
     const reason = `it depends on whether \`${override}\` is merged onto \`${base}\``;
     const isOpen = nodesAmong(read(base), releases).some(({ names }) => nodeAtPath(roots.get(override), 'services', ...names));
-    return (path === base ? read(override, base) : merged).filter(isNamedIn(path)).map((each) => ({
+    return namedIn(path, path === base ? read(override, base) : merged).map((each) => ({
       ...each,
       variables: agreedVariables(sameService(merged, each), sameService(alone, each), reason),
       ...(own.isSure && sameService(own.containers, each) && { isBuiltHere: true }),
@@ -88,16 +88,13 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     }
     if (standsAlone(path, base)) return readEitherWay(path, base, path);
     const merged = read(base, path);
-    const changesNodes = nodesAmong(merged, releases).some(isNamedIn(path));
-    return changesNodes || deploymentEnvironmentOfPath(path) ? merged : merged.filter(isNamedIn(path));
+    const changesNodes = namedIn(path, nodesAmong(merged, releases)).length > 0;
+    return changesNodes || deploymentEnvironmentOfPath(path) ? merged : namedIn(path, merged);
   };
   return [...roots.keys()].flatMap((path) => startedOf(deploymentOf(path), files, releases));
 }
 
-const isNamedIn =
-  (path: string) =>
-  (container: Container): boolean =>
-    container.place.path === path;
+const namedIn = (path: string, all: readonly Container[]): readonly Container[] => all.filter(({ place }) => place.path === path);
 
 const sameService = (all: readonly Container[], { names }: Container): Container | undefined =>
   all.find((each) => each.names[0] === names[0]);
