@@ -5,6 +5,7 @@ import type { Recorder, Sources } from '../analysis/sources/source-file';
 import { overlaySources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
+import { dnsCluster } from '../libraries/discovery';
 import { packageOf } from '../libraries/functions';
 import { supervisor } from '../libraries/libcluster';
 import { readLockedVersions } from '../libraries/versions';
@@ -289,7 +290,7 @@ function findLibraryDeclaration(mixes: readonly MixFile[], project: Omit<Project
     project.deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isDevOrSamplePath(path)) ||
     project.replicas.some(({ path }) => !isDevOrSamplePath(path.replace('templates/', ''))) ||
     (project.code.filesWith(['import Config']).some(({ path }) => /^config\/(?:runtime|releases)\.exs$/.test(path)) &&
-      project.code.filesWith(['use Application', /\b(?:Endpoint|DNSCluster|Cluster\.Supervisor)\b/]).length > 0) ||
+      [/\bEndpoint\b/, dnsCluster, supervisor].some((child) => project.code.filesWith(['use Application', child]).length > 0)) ||
     (project.umbrella && project.topologies.some(isInProduction) && project.code.names(supervisor));
   return isDeployed ? undefined : published;
 }

@@ -2,8 +2,8 @@ import { definitionOf, dependenciesOf } from '../../../analysis/values/data-flow
 import { constantOf, numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { type FileFacts, firstFound } from '../../../elixir/facts';
 import { atomOrTagOf, children, type Expr } from '../../../elixir/ir';
-import { integerUnitValueOf } from '../edits/monotonic-rewrite';
 import { isClockReading, readingOf } from './clocks';
+import { integerUnitValueOf } from './reading-units';
 import { shiftedTime } from './time-flow';
 
 const oneSecondIn: Readonly<Record<string, number>> = { ':second': 1, ':millisecond': 1e3, ':microsecond': 1e6, ':nanosecond': 1e9 };

@@ -1,7 +1,5 @@
 /** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
 
-import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { containsKind, isUnderscored } from '../../../elixir/ir';
@@ -10,6 +8,7 @@ import { replace } from '../../../lint/edits/basic';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
+import { singleValueOf, unitOfReading } from '../analysis/reading-units';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';
 
 const microsecondsPerUnit: Readonly<Record<string, number>> = {
@@ -29,19 +28,6 @@ const microsecondsPerUnit: Readonly<Record<string, number>> = {
 export const integerUnitOf = (file: FileFacts, reading: Call, place?: Expr): string | undefined =>
   unitOfReading(file, reading, (unit) => unitCodeAt(file, unit, place ?? unit));
 
-/** Like `integerUnitOf`, but returns the unit's value: `:millisecond` rather than `@unit`. */
-export const integerUnitValueOf = (file: FileFacts, reading: Call): string | undefined =>
-  unitOfReading(file, reading, (unit) => singleValueOf(file, unit));
-
-function unitOfReading(file: FileFacts, reading: Call, textOfUnit: (unit: Expr) => string | undefined): string | undefined {
-  const call = wallReadingIn(file, reading);
-  if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
-  const unit = call.args[call.name === 'to_unix' ? 1 : 0];
-  if (!unit) return call.name === 'to_unix' ? ':second' : '';
-  // Normalize names such as `:milli_seconds`, which Erlang accepts but Elixir warns about.
-  return textOfUnit(unit)?.replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
-}
-
 /**
  * Returns code for `unit` that is valid at `place`. A variable from another function is replaced by its value; undefined if that is not a
  * single constant.
@@ -49,11 +35,6 @@ function unitOfReading(file: FileFacts, reading: Call, textOfUnit: (unit: Expr) 
 export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | undefined {
   if (!containsKind(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
   return singleValueOf(file, unit);
-}
-
-function singleValueOf(file: FileFacts, unit: Expr): string | undefined {
-  const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
-  return values.size === 1 ? [...values][0] : undefined;
 }
 
 /** Returns the time unit of a call such as `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2`, or undefined if it is unknown. */

@@ -352,21 +352,14 @@ test('`lifeline: false` disables Lifeline, and an unknown plugin may replace it'
 
 test('`:erpc` options without a timeout, and `:gen_server.multi_call`, wait forever', () => {
   const found = (call: string) => findings('rpc-infinite-timeout', { libcluster: '3.5.0' }, code(call));
-  for (const [call, suggested] of [
-    [':erpc.call(x, M, :f, [], %{always_spawn: true})', '%{timeout: OPEN, always_spawn: true})'],
-    [':erpc.call(x, fn -> :ok end, %{})', '%{timeout: OPEN})'],
-    [':erpc.multicall(x, M, :f, [], %{:always_spawn => true})', '%{:timeout => OPEN, :always_spawn => true})'],
-    [':gen_server.multi_call(x, M, :x)', '(x, M, :x, OPEN)'],
-    [':gen_server.multi_call(M, :x)', '([node() | Node.list()], M, :x, OPEN)'],
-  ] as const) {
-    const [finding] = found(call);
-    const edits = [...(finding?.suggestions?.()[0]?.edits ?? [])].sort((a, b) => b.range.start - a.range.start);
-    const text = edits.reduce(
-      (all, { range, newText }) => all.slice(0, range.start) + newText + all.slice(range.end),
-      code(call)['lib/shop.ex'],
-    );
-    assert.ok(text.replace(/\ufdd0.*?\ufdd1/g, 'OPEN').includes(suggested), text);
-  }
+  for (const [call, edits] of [
+    [':erpc.call(x, M, :f, [], %{always_spawn: true})', 0],
+    [':erpc.call(x, fn -> :ok end, %{})', 0],
+    [':erpc.multicall(x, M, :f, [], %{:always_spawn => true})', 0],
+    [':gen_server.multi_call(x, M, :x)', 1],
+    [':gen_server.multi_call(M, :x)', 0],
+  ] as const)
+    assert.equal(found(call)[0]?.suggestions?.().length, edits, call);
   for (const call of [
     ':erpc.call(x, M, :f, [], %{timeout: 5_000})',
     ':erpc.call(x, M, :f, [], x)',

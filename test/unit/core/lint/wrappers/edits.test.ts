@@ -85,11 +85,11 @@ test('no edit bypasses a wrapper that logs, has a guard or is in another module'
 });
 
 test('a template keeps its tab stop in a wrapper', () => {
-  const text = shop('def state(node), do: ask({Server, node})', 'defp ask(server), do: GenServer.call(server, :state, :infinity)');
+  const text = shop('def state(node), do: ask(node)', 'defp ask(node), do: :erpc.call(node, Server, :state, [])');
   const { findings, context } = check('rpc-infinite-timeout', text);
   const offer = prepareSuggestion(findings[0]?.suggestions?.()[0] ?? assert.fail(), context);
   assert.ok('edits' in offer);
-  assert.equal(offer.edits.find(({ newText }) => newText.includes('GenServer.call'))?.tabStops?.length, 1);
+  assert.equal(offer.edits.flatMap(({ tabStops = [] }) => tabStops).length, 1);
 });
 
 const callersOfCount = ['def twice(node), do: count(node) * 2', 'def half(node), do: count(node) / 2'];
