@@ -121,7 +121,7 @@ test('concise: one line for each finding', async (t) => {
   const { stdout, stderr } = await netsplit(['check', '--format', 'concise'], { cwd: fixture(t, 'shop') });
   const lines = stdout.trimEnd().split('\n');
   assert.equal(lines.length, 4);
-  for (const line of lines) assert.match(line, /^lib\/shop\/\w+\.ex:\d+:\d+: (error|warning)\[[a-z-]+\] \S.*$/);
+  for (const line of lines) assert.match(line, /^lib\/shop\/\w+\.ex:\d+:\d+: (error|warning|info)\[[a-z-]+\] \S.*$/);
   assert.equal(stderr, 'netsplit: 1 error, 2 warnings, 1 info in 5 files (1 suppressed).\n');
 });
 

@@ -106,7 +106,8 @@ function faultsOfCode(change: Change): readonly EditFault[] {
  * may be the project's first sign of a cluster.
  */
 function newFindingFaults(after: readonly LintFinding[], before: () => readonly LintFinding[]): readonly EditFault[] {
-  const grave = after.filter(({ severity }) => severity === 'error' || severity === 'warning');
+  // A comment that becomes unused shows that the edit changed code which the user chose to keep.
+  const grave = after.filter(({ severity, rule }) => severity === 'error' || severity === 'warning' || rule.id === 'unused-suppression');
   const known = groupBy(grave.length > 0 ? before() : [], ({ rule }) => rule.id);
   return [...groupBy(grave, ({ rule }) => rule.id)].flatMap(([name, { length }]) =>
     length > (known.get(name)?.length ?? 0) ? { reason: `brings a finding of \`${name}\``, name } : [],
