@@ -6,7 +6,8 @@ defmodule Bank do
   end
 
   def create do
-    :mnesia.create_table(:accounts, attributes: [:id, :cents], disc_copies: [node() | Node.list()])
+    nodes = Application.fetch_env!(:bank, :mnesia_nodes)
+    :mnesia.create_table(:accounts, attributes: [:id, :cents], disc_copies: nodes)
   end
 
   def deposit(id, amount) do
