@@ -138,7 +138,7 @@ test('the page names no command of Netsplit’s command line, and shows a drill 
     .locator('.card', { hasText: 'complete the drill below' })
     .getByRole('link', { name: 'Copy' })
     .getAttribute('href');
-  assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["drill .*write Gifts\.Blocklist\.add\(i\).*observe/);
+  assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["version 1.*drill .*write WRITE\(i\).*observe/);
 });
 
 test('a link never breaks inside its line number', async () => {

@@ -7,7 +7,7 @@ import type { Severity } from '../../../core/lint/rule';
 import { pageDocument, pageHeading, proseToHtml, sharedPageCss, statusIcon } from '../../../core/picture/look';
 import type { Action } from '../../../core/review/actions';
 import type { FileLine } from '../../../core/review/analysed-project';
-import { drillFileOf } from '../../../core/review/custom/copy-drill';
+import { drillAsFile } from '../../../core/review/custom/copy-drill';
 import type { PartitionTableRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { FileToRead, ReviewedDeployment } from '../../../core/review/facts';
@@ -49,7 +49,7 @@ export function reviewPage(
   const shortPlace = (at: FileLine): string => placeLink(at, at.path.slice(at.path.lastIndexOf('/') + 1), at.path);
   // A command is either a drill, which is shown as a file, or one for a shell in production.
   const runnable = (command: string): string => {
-    const file = drillFileOf(command);
+    const file = drillAsFile(command);
     const copy = `<span class="run">${link(commands.copy, [file ?? command], 'Copy')}</span>`;
     return file
       ? `<p><code class="lines">${escapeXml(file)}</code></p><p>${copy} Save it as <code>test/netsplit/copies.drill.exs</code>, and run it from the Testing view.</p>`
