@@ -51,3 +51,18 @@ test("the wizard finds the tutorial's use case, and recommends a cache only if a
   assert.equal(decide({ kind: 'revocation' }).recommended?.option, 'postgres');
   assert.equal(decide({ kind: 'revocation', late: 'seconds' }).recommended?.option, 'pubsub-cache');
 });
+
+test("the tutorial's change applies to the example, and no rule reports it", async (t) => {
+  const [file, removed, added] = [/^--- (\S+)$/m, /^--- \S+\n-(.+)$/m, /^--- \S+\n-.+\n\+(.+)$/m].map(fromTutorial) as [
+    string,
+    string,
+    string,
+  ];
+  const source = readFileSync(`examples/gifts/${file}`, 'utf8');
+  assert.ok(source.includes(removed));
+  const folder = temporaryFolder(t);
+  cpSync('examples/gifts', folder, { recursive: true });
+  const editor = await startEditor(t, inMemory, { folders: [folder], capabilities: pullCapabilities });
+  await editor.open(uriOf(folder, file), source.replace(removed, added));
+  assert.deepEqual(await editor.diagnostics(uriOf(folder, file)), []);
+});
