@@ -323,7 +323,8 @@ config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Kubernetes.DN
 
   const raft = await generated(base, 'ra');
   assert.match(raft.manifest, /Deploy only while all pods are ready.*Parallel.*startupProbe/s);
-  const { status, action } = (await codeIn(t, { ...base, ...statefulSet }, 'delta-crdt')).result('time-to-sync');
+  const pausing = edited({ ...base, ...statefulSet }, [['serviceName: peers', 'serviceName: peers\n  minReadySeconds: 20']]);
+  const { status, action } = (await codeIn(t, pausing, 'delta-crdt')).result('time-to-sync');
   assert.deepEqual([status, /1\.34/.test(action)], ['unknown', true]);
   const both = await generated(Object.fromEntries(Object.entries(raft.after).filter(([path]) => !path.includes('cart'))), 'delta-crdt');
   assert.equal(both.code.result('time-to-sync').status, 'unknown');

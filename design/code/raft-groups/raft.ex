@@ -82,7 +82,8 @@ defmodule MyApp.Thing.Raft do
 
   # Without named members, each node would form its own group of one.
   defp check_members do
-    development? = Keyword.get(settings(), :development, not Node.alive?())
+    settings = Application.fetch_env!(:my_app, __MODULE__)
+    development? = Keyword.get(settings, :development, not Node.alive?())
 
     if named_nodes() != [] or (development? and Node.list() == []),
       do: :ok,
@@ -96,8 +97,7 @@ defmodule MyApp.Thing.Raft do
       else: named_nodes() == [node()]
   end
 
-  defp settings, do: Application.fetch_env!(:my_app, __MODULE__)
-  defp named_nodes, do: settings()[:nodes]
+  defp named_nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
   defp nodes, do: with([] <- named_nodes(), do: [node()])
   defp groups, do: for(i <- 0..(@groups - 1), do: :"thing_#{i}")
   defp group_of(key), do: :"thing_#{:erlang.phash2(key, @groups)}"
