@@ -42,6 +42,7 @@ defmodule MyApp.Thing do
 
   @doc """
   Lets a closed order be forgotten once `count` others have closed. A new group has this limit.
+
   An older one gets it only by this call, after which code without this function cannot run it.
   """
   @spec limit_closed(pos_integer) :: :ok | {:error, term}

@@ -65,7 +65,7 @@ test('the copy for development has no guard, because Mix reads it before it comp
 test('the settings that a snippet brings are guarded, and inserted settings get a step', async () => {
   const path = 'lib/shop/raft.ex';
   const files = await withNeeds(await withSnippet(shop, 'ra-cluster', path), path);
-  assert.match(inside(files, 'Shop'), /RA_DATA_DIR[\s\S]*config :libcluster/);
+  assert.match(inside(files, 'Shop'), /RA_DATA_DIR[\s\S]*CLUSTER_NODES is empty/);
   assert.doesNotMatch(files[runtime]?.replace(guardOf('Shop'), '') ?? '', needsVariable);
   assert.deepEqual((await needsOf(files, path)).files, []);
   const { notes } = await needsOf(await withSnippet(shop, 'ra-config', runtime), runtime);
