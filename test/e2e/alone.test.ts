@@ -185,7 +185,7 @@ async function searchPalette(query: string): Promise<void> {
   await workbench.page.locator('.quick-input-widget:visible input').first().fill(`>${query}`);
 }
 
-step('the palette finds the snippets by their libraries, and has at most eleven entries until a file is open', async () => {
+step('the palette finds the snippets by their libraries, and has at most twelve entries until a file is open', async () => {
   await workbench.open('example.ex');
   await searchPalette('Netsplit: ');
   for (const hasText of ['Record a Lesson', 'Copy the Prompt']) await listed().filter({ hasText }).waitFor();
@@ -195,7 +195,7 @@ step('the palette finds the snippets by their libraries, and has at most eleven 
   await searchPalette('Netsplit: ');
   await listed().filter({ hasText: 'Test on Real Nodes' }).waitFor();
   await workbench.picture('palette');
-  assert.ok((await listed().filter({ hasText: 'Netsplit: ' }).count()) <= 11);
+  assert.ok((await listed().filter({ hasText: 'Netsplit: ' }).count()) <= 12);
   for (const query of ['libcluster', 'raft', ':ra', 'ra cluster']) {
     await searchPalette(query);
     const highlight = listed().filter({ hasText: 'Netsplit: Insert a Snippet' }).locator('.highlight');

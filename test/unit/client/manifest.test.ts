@@ -106,7 +106,7 @@ const inEmptyWindow = commands.filter(
 test('outside an Elixir project, the palette has at most eleven entries', () => {
   for (const { when = '' } of menus.commandPalette ?? [])
     for (const alternative of when.split(' || '))
-      assert.match(alternative, /^false$|editorLangId|activeWebviewPanelId|netsplit\.active|netsplit\.hasProposedChanges/);
+      assert.match(alternative, /^false$|editorLangId|activeWebviewPanelId|netsplit\.active|netsplit\.has(?:ProposedChanges|LocalCluster)/);
   assert.ok(inEmptyWindow.length <= 11, inEmptyWindow.map(({ title }) => title).join('\n'));
 });
 
