@@ -1,5 +1,6 @@
 /** The verdict of `netsplit verify` on a drill that fails in only some runs. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { verifyAnswer } from '../../../../cli/src/assistant/verify-answer';
 import { noColours } from '../../../../cli/src/terminal/text';
@@ -98,16 +99,18 @@ test('the runs of a silenced failure do not count for a rare one that is gone', 
   assert.deepEqual([verdictAt(1).inconclusive, verdictAt(1, 2, 3).verdict], [true, 'fixed']);
 });
 
-test('the terminal, the assistant and the editor show the rate and the runs that would tell', () => {
+test('the terminal, the manual, the assistant and the editor show the rate and the runs that would tell', () => {
   const [before, after] = [drill(1, 3), drill(0, 3)];
   const run = runOf([before], [after]);
   const verdict = verdictOf(run);
   const doubt = 'cart: it failed in 1 of 3 runs at HEAD, so 3 runs without that failure may be chance.';
+  const [row, next] = ['  passed  cart  3 times; failed at HEAD in 1 of 3 runs', 'Run it again with `--repeat 34`.'];
   assert.equal(
     formatVerdict(run, verdict, false, String, noColours),
-    `  passed  cart  3 times; failed at HEAD in 1 of 3 runs\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n`,
+    `${row}\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n`,
   );
-  assert.equal(nextStep(run, verdict, {} as never, String), 'Run it again with `--repeat 34`.');
+  assert.equal(nextStep(run, verdict, {} as never, String), next);
+  assert.ok(readFileSync('docs/lab/verify.md', 'utf8').includes(`${row}\n…\n${next}`));
 
   const checks = [{ kind: 'drill', name: 'cart', before: { ...before, failures: [] }, after: { ...after, failures: [] } }] as const;
   const report = { ...verdict, findings: [], against: { ref: 'HEAD', commit: 'abc' }, checks };
