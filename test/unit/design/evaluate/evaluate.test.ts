@@ -210,3 +210,8 @@ test('where nothing fits, no document recommends or plans a design', () => {
     assert.doesNotMatch(text, /Recommended|# Implementation/);
   }
 });
+
+test('only the decisions that get the inventory on Raft say how long it recognises a closed order', () => {
+  const says = (kind: string) => /until 360,000 others close/.test(documentMarkdown(reportFor({ kind, option: 'ra' })));
+  assert.deepEqual(['inventory', 'place', 'money'].map(says), [true, true, false]);
+});
