@@ -4,10 +4,7 @@ import type { FileFacts } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { wallReadingIn } from './time-flow';
 
-/** Returns the value of an integer clock reading's unit: `:millisecond` rather than `@unit`. */
-export const integerUnitValueOf = (file: FileFacts, reading: Call): string | undefined =>
-  unitOfReading(file, reading, (unit) => singleValueOf(file, unit));
-
+/** Returns the unit of an integer clock reading: empty for the native unit, undefined for a date. */
 export function unitOfReading(file: FileFacts, reading: Call, textOfUnit: (unit: Expr) => string | undefined): string | undefined {
   const call = wallReadingIn(file, reading);
   if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
@@ -17,6 +14,7 @@ export function unitOfReading(file: FileFacts, reading: Call, textOfUnit: (unit:
   return textOfUnit(unit)?.replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
 }
 
+/** Returns the unit's value if it has only one: `:millisecond` rather than `@unit`. */
 export function singleValueOf(file: FileFacts, unit: Expr): string | undefined {
   const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
   return values.size === 1 ? [...values][0] : undefined;

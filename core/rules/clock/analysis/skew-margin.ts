@@ -3,7 +3,7 @@ import { constantOf, numberOf } from '../../../analysis/values/evaluation/evalua
 import { type FileFacts, firstFound } from '../../../elixir/facts';
 import { atomOrTagOf, children, type Expr } from '../../../elixir/ir';
 import { isClockReading, readingOf } from './clocks';
-import { integerUnitValueOf } from './reading-units';
+import { singleValueOf, unitOfReading } from './reading-units';
 import { shiftedTime } from './time-flow';
 
 const oneSecondIn: Readonly<Record<string, number>> = { ':second': 1, ':millisecond': 1e3, ':microsecond': 1e6, ':nanosecond': 1e9 };
@@ -20,7 +20,8 @@ export function skewMarginIn(file: FileFacts, check: Expr): Expr | undefined {
     const [amount, given] = children(e).filter((part) => part !== time);
     const setting = amount && definitionOf(file, amount, 1);
     if (setting?.kind === 'call' && atomOrTagOf(setting.args[1])?.startsWith('max_clock_skew')) return amount;
-    const unit = e.kind === 'call' ? (constantOf(file, given) ?? ':second') : integerUnitValueOf(file, reading);
+    const unit =
+      e.kind === 'call' ? (constantOf(file, given) ?? ':second') : unitOfReading(file, reading, (own) => singleValueOf(file, own));
     const size = Math.abs(numberOf(file, amount?.kind === 'unary' ? amount.operand : amount) ?? 0);
     return size > 0 && size <= (oneSecondIn[unit ?? ''] ?? 0) ? amount : undefined;
   });

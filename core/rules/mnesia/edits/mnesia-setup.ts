@@ -13,22 +13,22 @@ import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import type { Range, TextEdit } from '../../../text/positions';
+import type { Range } from '../../../text/positions';
 
 const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
 
 /** Suggests `majority: true` for all the tables in one edit, because the rule reports only a project's first table. */
 export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
-  const majority = uniqueEdits(
-    tables.flatMap((table) => {
-      const [{ options }, off] = [table, optionOf(table, 'majority')];
-      if (off) return replace(off.range, 'true');
-      const entry =
-        options?.kind === 'list' &&
-        appendItem(file, options, options.items.at(-1)?.kind === 'tuple' ? '{:majority, true}' : 'majority: true');
-      return entry || [];
-    }),
-  );
+  const edits = tables.flatMap((table) => {
+    const [{ options }, off] = [table, optionOf(table, 'majority')];
+    if (off) return replace(off.range, 'true');
+    const entry =
+      options?.kind === 'list' &&
+      appendItem(file, options, options.items.at(-1)?.kind === 'tuple' ? '{:majority, true}' : 'majority: true');
+    return entry || [];
+  });
+  // Tables may share a list of options.
+  const majority = [...new Map(edits.map((edit) => [edit.range.start, edit])).values()];
   // A node that boots alone is a majority of the visible nodes. With two replicas, one failure would stop all writes.
   const isHarmful = (table: MnesiaTable): boolean =>
     table.copies.some(({ value }) => unfilteredNodeListBehind(file, value)) || listedReplicasOf(file, table).length === 2;
@@ -60,11 +60,6 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
     insertBefore(file, call, code),
   );
 }
-
-/** Removes duplicate edits, which occur when tables share an option list or node list. */
-const uniqueEdits = (edits: readonly TextEdit[]): readonly TextEdit[] => [
-  ...new Map(edits.map((edit) => [edit.range.start, edit])).values(),
-];
 
 /**
  * Suggests stopping Mnesia while the schema is created. Moving the start call would not be enough: as a dependency, Mnesia starts before
