@@ -31,7 +31,7 @@ const composeBase = `services:
 networks: {front: {}, back: {}}
 `;
 
-const composeOverrides: Readonly<Record<string, readonly [services: string, more?: Files]>> = {
+const composeOverrides: Readonly<Record<string, readonly [services: string, more?: Files, profile?: string]>> = {
   'a port for one service': ['a: {ports: ["80:4000"]}'],
   'a new service': ['proxy: {image: nginx}'],
   'an empty definition': ['a: {}'],
@@ -45,6 +45,7 @@ const composeOverrides: Readonly<Record<string, readonly [services: string, more
   '!override': ['a: {volumes: !override ["./x:/x"], environment: !override {ONLY: one}, env_file: !override [b.env]}'],
   'a service moved behind a profile': ['b: {profiles: [extra]}'],
   'a profile that .env selects': ['a: {}', { '.env': 'COMPOSE_PROFILES=other,debug\n' }],
+  'a profile that is passed by hand': ['a: {}', {}, 'debug'],
 };
 
 interface ComposeService {
@@ -56,7 +57,7 @@ interface ComposeService {
   readonly deploy?: { readonly replicas?: number };
 }
 
-for (const [title, [services, more]] of Object.entries(composeOverrides)) {
+for (const [title, [services, more, profile]] of Object.entries(composeOverrides)) {
   test(`Compose: an override with ${title}`, () => {
     const files = {
       'compose.yaml': composeBase,
@@ -65,26 +66,28 @@ for (const [title, [services, more]] of Object.entries(composeOverrides)) {
       'b.env': 'FROM_FILE=b\n',
       ...more,
     };
-    const args = ['-p', 'shop', '-f', 'compose.yaml', '-f', 'compose.prod.yml', 'config', '--format', 'json'];
+    const chosen = profile ? ['--profile', profile] : [];
+    const args = ['-p', 'shop', ...chosen, '-f', 'compose.yaml', '-f', 'compose.prod.yml', 'config', '--format', 'json'];
     const real: Record<string, ComposeService> = JSON.parse(outputOf('docker-compose', args, files)).services;
     const expected = Object.entries(real).map(([name, { hostname, command, environment = {}, volumes = [], networks = {}, deploy }]) => {
       const directories = volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? [] : target)).sort();
       const joined = Object.keys(networks).filter((each) => each !== 'default');
       return [name, [hostname, command ?? undefined, environment, directories, joined.sort(), deploy?.replicas]];
     });
-    const read = composeContainers(new Map(Object.entries(files)), 'shop', ['shop']).map(
-      ({ names, service, command, variables, volumes, replicas }) => [
-        names[0],
-        [
-          textAt(service, 'hostname'),
-          command?.words,
-          Object.fromEntries([...variables].map(([name, { value }]) => [name, displayText(value)])),
-          volumes.map(({ directory }) => directory).sort(),
-          [...textsAt(service, 'networks'), ...entriesAt(service, 'networks').map(([name]) => name)].sort(),
-          replicas?.min,
-        ],
-      ],
+    const started = composeContainers(new Map(Object.entries(files)), 'shop', ['shop']).filter(
+      ({ environment }) => environment === (profile ? `prod, profile ${profile}` : 'prod'),
     );
+    const read = started.map(({ names, service, command, variables, volumes, replicas }) => [
+      names[0],
+      [
+        textAt(service, 'hostname'),
+        command?.words,
+        Object.fromEntries([...variables].map(([name, { value }]) => [name, displayText(value)])),
+        volumes.map(({ directory }) => directory).sort(),
+        [...textsAt(service, 'networks'), ...entriesAt(service, 'networks').map(([name]) => name)].sort(),
+        replicas?.min,
+      ],
+    ]);
     assert.deepEqual(Object.fromEntries(read), Object.fromEntries(expected));
   });
 }
