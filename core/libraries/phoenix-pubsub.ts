@@ -56,7 +56,7 @@ const customAdapterKind: PartKind = {
   ],
 };
 
-const pubsubServerKind: PartKind = {
+export const pubsubServerKind: PartKind = {
   ...pubsub,
   ...deliversPerSidePreset,
   id: 'pubsub',

@@ -35,6 +35,8 @@ export interface ApplicationOutline {
   readonly umbrellaDependencies?: readonly string[];
   /** The file of its callback module and, after it, those that list the children below. */
   readonly supervisors: readonly string[];
+  /** Set if each `Phoenix.PubSub` of the project has an adapter other than distributed Erlang, such as Redis. */
+  readonly hasPubSubAdapter?: true;
 }
 
 export interface NodeCount {

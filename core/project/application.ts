@@ -2,8 +2,10 @@
 import { reachedFrom } from '../analysis/values/data-flow';
 import type { FileFacts } from '../elixir/facts';
 import { keywordValue, tupleItems } from '../elixir/ir';
+import { pubsubServerKind } from '../libraries/phoenix-pubsub';
 import type { ApplicationOutline } from '../libraries/release-setup';
 import { readMix } from './mix';
+import { findParts } from './parts';
 import { appAt, type ProjectFacts } from './project';
 
 /** The modules that `mod:` names anywhere in a mix.exs, since `application/0` may choose among several. */
@@ -54,7 +56,9 @@ export function applicationAt(project: ProjectFacts, folder: string): Applicatio
   const mix = project.sources.at(`${prefix}mix.exs`)?.derived(readMix);
   if (!mix) return undefined;
   const declared = [...project.dependencies.values()].flatMap(({ name, place }) => (place ? name : []));
+  const pubsubs = findParts(pubsubServerKind, { project });
   return {
+    ...(pubsubs.length > 0 && pubsubs.every(({ kind }) => kind !== pubsubServerKind) && { hasPubSubAdapter: true }),
     dependencies: [...new Set(mix.dependencies.map(({ name }) => name))],
     ...(project.umbrella && { umbrellaDependencies: declared }),
     supervisors: supervisorsOf(project, folder, `${prefix}mix.exs`).map((path) => path.slice(prefix.length)),

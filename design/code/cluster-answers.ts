@@ -1,5 +1,5 @@
 /** Decides which of core's facts about the cluster answer a question of the wizard. */
-import type { Discovery } from '../../core/libraries/release-setup';
+import type { Discovery, ReleaseNode } from '../../core/libraries/release-setup';
 import { backtickedName } from '../../core/text/markdown';
 import { lineAt, lineStarts } from '../../core/text/positions';
 import { prefersListedNodes, productionCodeOf } from './deployment/existing';
@@ -11,9 +11,35 @@ import type { ProjectFacts } from './types';
 /** Fewer nodes are no answer to how far the cluster will grow, and would give a store too few members. */
 const minNodes = 3;
 
-export function clusterAnswersOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'fewerNodes' | 'namedByAddress'> {
-  const namedByAddress = discoveryByAddress(project);
-  return { ...nodeCountOf(project), ...(namedByAddress && { namedByAddress }) };
+export function clusterAnswersOf(
+  project: ProjectFacts,
+): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'fewerNodes' | 'namedByAddress' | 'idleByAddress' | 'isDiscoveryIdle'> {
+  const { nodes = [], mentioned = [] } = project.deployment ?? {};
+  const all = nodes.flatMap(({ discovery }) => discovery);
+  const active = nodes.flatMap((node) => node.discovery.filter((one) => isTurnedOn(one, node, mentioned)));
+  const namedByAddress = discoveryByAddress(active, project);
+  const idleByAddress =
+    !namedByAddress &&
+    discoveryByAddress(
+      all.filter(({ isUnstarted }) => !isUnstarted),
+      project,
+    );
+  return {
+    ...nodeCountOf(project),
+    ...(namedByAddress && { namedByAddress }),
+    ...(idleByAddress && { idleByAddress }),
+    ...(all.length > 0 && active.length === 0 && { isDiscoveryIdle: true }),
+  };
+}
+
+/** Phoenix generates a `DNSCluster` that does nothing without its variable. Who names the nodes by address has probably set that. */
+function isTurnedOn(
+  { runs, isUnstarted, variable = '' }: Discovery,
+  { name, variables }: ReleaseNode,
+  mentioned: readonly string[],
+): boolean {
+  const isSet = mentioned.includes(variable) || variables.some(([one]) => one === variable);
+  return !isUnstarted && (runs === true || isSet || name?.host === 'address');
 }
 
 /** The wizard asks for the maximum, so the members of a store that it generated count if they are more. */
@@ -28,10 +54,10 @@ function nodeCountOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodes
 }
 
 /** The strategy and its file, if it names nodes by IP address. A project that runs Raft already has settled its members' names. */
-function discoveryByAddress(project: ProjectFacts): string | undefined {
-  const { dependencies, deployment } = project;
+function discoveryByAddress(discoveries: readonly Discovery[], project: ProjectFacts): string | undefined {
+  const { dependencies } = project;
   if (dependencies.includes('ra') || dependencies.includes('khepri') || prefersListedNodes(productionCodeOf(project))) return undefined;
-  const own = (deployment?.nodes ?? []).flatMap(({ discovery }) => discovery).filter((one) => !isDefaultTopology(one, project));
+  const own = discoveries.filter((one) => !isDefaultTopology(one, project));
   if (own.some(({ dials }) => dials === 'pod')) return undefined;
   const topologies = own.filter(({ library }) => library === 'libcluster');
   const { strategy, path = '' } = (topologies.length > 0 ? topologies : own).find(({ isByAddress }) => isByAddress) ?? {};

@@ -3,6 +3,7 @@
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
+import { loadLimitationOf, recipeLimitationOf } from '../decide/code-limits';
 import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
 import type { KindId, OptionId } from '../decide/ids';
@@ -14,12 +15,12 @@ import type { Decision } from '../decide/types';
 import { withSafeAliases } from './aliases';
 import { sampleNodes, withDrillNodes, withMembers } from './cluster-size';
 import { collisionOf } from './defined';
+import { hasOtherDiscovery } from './deployment/existing';
 import { planFor } from './deployment/plan';
 import { withPlannedMembers, writeDeployment } from './deployment/write';
 import { notesOf } from './draft';
 import { withElixirChecked } from './elixir-version';
-import { install } from './install';
-import { loadLimitationOf, recipeLimitationOf } from './limits';
+import { install, mentionsPubSub } from './install';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { fetchNote } from './packages';
 import { recipes } from './recipes';
@@ -89,9 +90,14 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const fitted = (template: string) =>
     withCacheLimit(stopsWhenIdle(kind, answers.lives) ? template : withoutIdleTimeout(template), answers);
   const sized = (template: string) => (recipe.drillsAllMembers ? withDrillNodes(template, members) : template);
-  const needsMesh = options[option].connected !== undefined && !recipe.connectsNodes;
+  const { connected, sends } = options[option];
+  const broadcasts = sends !== undefined && mentionsPubSub(recipe) && answers.network !== 'none';
+  const usesAdapter = (broadcasts || option === 'pubsub') && project.deployment?.application?.hasPubSubAdapter;
+  const needsMesh = (connected !== undefined || broadcasts) && !recipe.connectsNodes && !usesAdapter;
+  // Code that only broadcasts also works on one node, so it adds no topology for development beside `DNSCluster`.
+  const keepsDiscovery = broadcasts && hasOtherDiscovery(project);
   const isCutOff = needsMesh && answers.network === 'none' && option !== 'libcluster';
-  const plan = needsMesh && !isCutOff ? planFor(recipe, project, answers, sampleNodes(app, members)) : undefined;
+  const plan = needsMesh && !isCutOff && !keepsDiscovery ? planFor(recipe, project, answers, sampleNodes(app, members)) : undefined;
   const placed = (text: string) => (plan ? withPlannedMembers(text, plan) : text);
   const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members));
   // The plan decides which discovery the project gets, if any.

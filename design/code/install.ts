@@ -2,7 +2,7 @@
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { backtickedName } from '../../core/text/markdown';
 import { Configuration } from './config-file';
-import { diskVariablesIn } from './deployment/existing';
+import { diskVariablesIn, productionCodeOf, suppliesVariable } from './deployment/existing';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { notesForImages } from './image-files';
@@ -23,6 +23,9 @@ const repoModule = `defmodule MyApp.Repo do
 end
 `;
 
+const repoAddress = `url: System.fetch_env!("DATABASE_URL"),
+    socket_options: if(System.get_env("ECTO_IPV6") in ~w(true 1), do: [:inet6], else: [])`;
+
 const repoSettings: readonly RecipeFile[] = [
   ['config/config.exs', 'import Config\n\nconfig :my_app, ecto_repos: [MyApp.Repo]\n', 'The repo.'],
   [
@@ -34,8 +37,7 @@ if config_env() in [:dev, :test] do
   config :my_app, MyApp.Repo, url: "ecto://postgres:postgres@localhost/my_app_#{config_env()}"
 else
   config :my_app, MyApp.Repo,
-    url: System.fetch_env!("DATABASE_URL"),
-    socket_options: if(System.get_env("ECTO_IPV6") in ~w(true 1), do: [:inet6], else: [])
+    ${repoAddress}
 end
 `,
     'The address of the database.',
@@ -83,14 +85,10 @@ export function install(
   if (recipe.pieces.some(([path]) => path === drillPath)) ignoreDrillFiles(draft);
 
   addNotes(recipe, services, children, target);
-  draft.note(
-    // A store does not start without its settings.
-    configuration.some(({ text }) => diskVariablesIn(text).length > 0) ? 'boot' : 'deploy',
-    ...notesForImages(
-      [...draft.files, ...configuration].map(({ path }) => path),
-      project,
-    ),
-  );
+  // A store does not start without its settings, also if an earlier run wrote them.
+  const isStore = recipe.pieces.some(([, template]) => diskVariablesIn(template).length > 0);
+  const needed = [...[...draft.files, ...configuration].map(({ path }) => path), ...(isStore ? [runtimeConfigOf(project)] : [])];
+  draft.note(isStore ? 'boot' : 'deploy', ...notesForImages(needed, project));
   return {
     files: draft.files,
     children: unstarted.map(write),
@@ -103,6 +101,7 @@ export function install(
 
 const anyTemplateMatches = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
 const mentionsRepo = (recipe: Recipe): boolean => recipe.needs.includes('oban') || anyTemplateMatches(recipe, /\bMyApp\.Repo\b/);
+export const mentionsPubSub = (recipe: Recipe): boolean => anyTemplateMatches(recipe, /\bMyApp\.PubSub\b/);
 const hasMixFile = ({ files }: ProjectFacts): boolean => files.has('mix.exs');
 const isOnPostgres = ({ database }: ProjectFacts): boolean => (database ?? 'PostgreSQL') === 'PostgreSQL';
 
@@ -117,7 +116,7 @@ interface RepoAndPubSubNeeds {
 
 function repoAndPubSubNeedsOf(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): RepoAndPubSubNeeds {
   const usesRepo = mentionsRepo(recipe);
-  const usesPubSub = anyTemplateMatches(recipe, /\bMyApp\.PubSub\b/);
+  const usesPubSub = mentionsPubSub(recipe);
   // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
   const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
   const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && isOnPostgres(project);
@@ -166,16 +165,21 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
   for (const text of repoAndPubSubNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
-  if (lacksRepo) {
+  const needsUrl = lacksRepo || (services.usesRepo && productionCodeOf(project).includes(repoAddress));
+  if (needsUrl && !suppliesVariable(project, 'DATABASE_URL'))
     draft.note('boot', 'Set `DATABASE_URL`, and `ECTO_IPV6=true` if the database has only an IPv6 address.');
+  if (lacksRepo)
     draft.note('deploy', 'Run the migrations at each deploy. A release has no Mix: call `Ecto.Migrator` with its `eval` command.');
-  }
+  const count = (text = '', sign = '') => text.split(write(sign)).length;
+  for (const [sign, text] of recipe.schedules ?? [])
+    if (draft.files.some((file) => count(file.text, sign) > count(project.files.get(file.path), sign))) note(text);
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   if (children.length > 0 && project.dependencies.includes('boundary'))
     note('Your project uses Boundary. Add the new children and libraries to the `exports` and `deps` that `mix compile` warns about.');
   for (const one of recipe.notes ?? []) {
-    const { kind, text }: Step = typeof one === 'string' ? { kind: 'code', text: one } : one;
+    const { kind, text, variable }: Step = typeof one === 'string' ? { kind: 'code', text: one } : one;
+    if (variable && suppliesVariable(project, variable)) continue;
     draft.note(kind, write(text.replace('config/runtime.exs', () => runtimeConfigOf(project))));
   }
 }
@@ -248,7 +252,7 @@ function ignoreDrillFiles(draft: Draft): void {
   const mix = draft.read('mix.exs');
   if (mix === undefined || !ignoreFilterAdviceFor(mix, 'drill')) return;
   const edited = withTestIgnoreFilter(mix);
-  if (edited !== undefined) draft.edit('mix.exs', edited, 'Keeps `mix test` from warning about drill files.');
+  if (edited !== undefined) draft.edit('mix.exs', edited, 'Adds `test_ignore_filters`.');
   else
     draft.note(
       'drill',

@@ -33,6 +33,6 @@ export function outlookNotes(
       .map(({ text }) => `After this change, ${doctor} reports ${text}`),
     ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
     ...(findings.length > maxFindings ? [`Run ${check} afterwards for the rest of the ${findings.length} new findings.`] : []),
-    ...(becomesCluster ? [`This change makes the project a cluster, so more rules apply. Run ${check} afterwards.`] : []),
+    ...(becomesCluster ? [`This change makes the project a cluster, so more rules apply: run ${check}.`] : []),
   ];
 }

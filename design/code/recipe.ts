@@ -38,6 +38,8 @@ export interface Recipe {
   readonly connectsNodes?: true;
   /** Manual steps for the user. */
   readonly notes?: readonly (string | Step)[];
+  /** The jobs that it schedules: the code that does so, and the note for the run that adds that code. */
+  readonly schedules?: readonly (readonly [code: string, note: string])[];
   /** A hook for a library that the project may already use. Extends the existing setup, and returns the remainder of the recipe. */
   readonly adapt?: (recipe: Recipe, target: InstallTarget) => Recipe;
 }

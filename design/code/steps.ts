@@ -2,18 +2,26 @@
 import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { UseCase } from '../decide/assessment';
+import { recipeLimitationOf } from '../decide/code-limits';
 import { forOwnCode, ownNamesIn, referToCode } from '../decide/code-marks';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import { optionFor } from '../decide/rank';
 import type { Recommendation } from '../decide/types';
-import { recipeLimitationOf } from './limits';
 import type { GeneratedCode, StepKind } from './types';
+
+/** Only Raft's code is withheld for its load. */
+const stepsBeyondLimit = [
+  'Write your own state machine. The snippets `ra-machine` and `ra-cluster` are a start.',
+  'Add new commands instead of changing old ones, because a restart replays the log. Measure it at your peak, also during a restart.',
+  'Run the voters with stable names and persistent disks, and add or remove only one at a time.',
+];
 
 export function withStepsFor(code: GeneratedCode, { kind, answers }: UseCase, selected: Recommendation): Recommendation {
   const id = selected.option as OptionId;
   const { steps } = optionFor(kinds[kind], id, answers);
   if (code.files.length > 0 || code.exists || !referToCode(steps)) return selected;
+  if (code.withheld) return { ...selected, steps: stepsBeyondLimit, watch: selected.watch.filter((text) => !referToCode([text])) };
   const limit = recipeLimitationOf(kind, id);
   if (limit && 'steps' in limit && limit.steps && limit.instead === code.none) return { ...selected, steps: limit.steps };
   const [first, ...rest] = steps.map(forOwnCode);
@@ -27,13 +35,17 @@ export function stepsOfKind({ notes }: GeneratedCode, ...wanted: readonly StepKi
 }
 
 /** What to do before the list “Before you deploy”, in order. `howToAnswer` says how to give the platform where no page asks for it. */
-export function nextSteps(code: GeneratedCode, howToAnswer = ''): readonly string[] {
-  const { needs, manual = [] } = code;
-  const asking = `For files and examples that fit your platform, answer “Where do the nodes run?”${howToAnswer}, and generate the code again.`;
+export function nextSteps(
+  code: GeneratedCode,
+  howToAnswer = 'answer “Where do the nodes run?”, and generate the code again',
+): readonly string[] {
+  const { needs, manual = [], requirements = [] } = code;
+  const hasExamples = requirements.some(({ examples }) => examples?.length);
+  const asking = `For deployment files, ${howToAnswer}.`;
   return [
     ...stepsOfKind(code, 'packages', 'code', 'drill'),
     ...new Set(manual.map(({ path }) => `Make the change by hand that the wizard shows for ${backtickedName(path)}.`)),
-    ...(needs && !needs.platform ? [asking] : []),
+    ...(needs && !needs.platform && !hasExamples ? [asking] : []),
   ];
 }
 

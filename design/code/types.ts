@@ -61,6 +61,8 @@ export type StepKind = 'packages' | 'code' | 'drill' | 'boot' | 'deploy' | 'runn
 export interface Step {
   readonly kind: StepKind;
   readonly text: string;
+  /** The environment variable that the step sets. A recipe's step is left out if a file supplies that. */
+  readonly variable?: string;
 }
 
 export interface CodeFile {
@@ -114,6 +116,10 @@ export interface ProjectFacts {
   readonly isUnread?: true;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
+  /** The same, for a discovery that no file turns on. A platform's secret still may. */
+  readonly idleByAddress?: string;
+  /** Set if it has a discovery, and no file turns one on. */
+  readonly isDiscoveryIdle?: true;
   /** The number of nodes that the review states, or the members of a generated store if they are more. */
   readonly nodes?: number;
   /** Where that number is, as a phrase. */

@@ -25,6 +25,8 @@ export interface NamedUseCase extends UseCase {
  * A saved decision has only the first items of most lists, so the most important comes first.
  */
 export interface Assessment {
+  /** Each way in which a deploy, a restart or a partition loses data, beyond the guarantee's `partitionCost`. */
+  readonly losses: readonly string[];
   /** Two to four pros, and two to four cons. */
   readonly pros: readonly string[];
   readonly cons: readonly string[];

@@ -3,6 +3,7 @@
 import { capitalize } from '../../core/text/words';
 import type { UseCase } from './assessment';
 import { capAnswerOf, capByAnswer, capShortfallOf, hasCapChoice } from './cap-choice';
+import { loadLimitationOf, recipeLimitationOf } from './code-limits';
 import { forGeneratedCode } from './code-marks';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
@@ -43,11 +44,17 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const chosen = (isGoodFit(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
   // For any kind, consider asking `survives` if in-memory replicas rank first, and `rolling` and `late` if they have assumed values.
-  const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
+  const { keeps, most, decides } = optionFor(kind, first.option, assumed);
+  const isInMemory = keeps === 'copies';
+  const fitsLoad = (given: Answers) => !isOverloaded(use.kind, first.option, given);
   const open = new Set([
     ...Object.keys({ ...kind.normal, ...commonDefaults }),
     ...(isInMemory ? ['survives'] : []),
     ...['rolling', 'late'].filter((id) => id in assumed),
+    // The limits of generated code count even if the kind assumes no such amount.
+    ...(isInMemory && most?.count ? ['count'] : []),
+    ...(decides === 'majority' ? ['writesPerSecond'] : []),
+    ...(answers.writesPerSecond !== undefined && !fitsLoad(assumed) ? ['sustainedWrites'] : []),
   ]);
   // Find the unanswered questions that could change the recommendation. They are ordered by expected regret: the share of users who would
   // get another result, times the score that they would gain.
@@ -59,6 +66,10 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
       const [other] = ranked;
       if (!isGoodFit(other) && !isGoodFit(first)) return [];
       if (other.option === first.option && isGoodFit(other) === isGoodFit(first)) {
+        if (fitsLoad(assumed) !== fitsLoad(changed))
+          return [
+            { value, share, result: `the generated code ${fitsLoad(changed) ? 'fits' : 'does not fit'}`, regret: share * minFitScore },
+          ];
         const [before, after] = [assumed, changed].map((one) => optionFor(kind, first.option, one));
         const needs = before?.recipe !== after?.recipe ? 'code' : id === kind.asks && before?.steps !== after?.steps && 'steps';
         return needs ? [{ value, share, result: `the same design needs other ${needs}`, regret: share }] : [];
@@ -89,13 +100,27 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     others: considered,
     assumed: decisiveQuestions.map(({ id, likeliest }) => ({
       question: id,
-      text: `${capitalize(clauseOf(id, assumed[id]))}.`,
+      text: `${capitalize(assumed[id] === undefined ? (unassumedClauses[id] ?? clauseOf(id, undefined)) : clauseOf(id, assumed[id]))}.`,
       otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
     })),
     ...(next && { next: questionOf(next.id) }),
     ...(hasCapChoice(kind) && { capChoice: capChoiceOf(use, answers, (chosen ?? first).option) }),
     ...(capShortfall && { capShortfall }),
   };
+}
+
+/** What the wizard takes for granted about an amount for which a kind has no default. */
+const unassumedClauses: Partial<Record<QuestionId, string>> = {
+  count: 'the entries stay within the limit',
+  writesPerSecond: 'the rate stays within the limit',
+  sustainedWrites: 'the peak lasts for hours',
+};
+
+/** Whether the load alone withholds an option's code. */
+function isOverloaded(kind: KindId, option: OptionId, answers: Answers): boolean {
+  const limitation = recipeLimitationOf(kind, option);
+  const hasCode = !limitation || !('none' in limitation || limitation.instead);
+  return hasCode && loadLimitationOf(kind, option, answers, optionFor(kinds[kind], option, answers).recipe) !== undefined;
 }
 
 function alternativesFor(use: UseCase, given: Answers): Decision['nothingFits'] {

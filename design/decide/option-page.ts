@@ -11,6 +11,7 @@ import { consistencyLevels, type Guarantee, type PartitionAccess } from './types
 export const outlineLabels = ['Decision', 'Majority side', 'Minority side', 'After healing', 'Steps', 'Watch', 'References'] as const;
 export const guaranteeLabels = ['CAP', 'Consistency', 'Scope', 'Partition cost', 'Latency', 'Service', 'Sides'] as const;
 const behaviourLabels = [
+  'Losses',
   'Pros',
   'Cons',
   'Reads',
@@ -124,6 +125,7 @@ function assessmentOf(prose: Prose<(typeof assessmentLabels)[number]>): Assessme
   const quorum = prose.text('Quorum');
   const [, voters, of] = /^(\d+) voters of (.+)$/.exec(quorum) ?? [];
   return {
+    losses: prose.list('Losses'),
     pros: prose.list('Pros'),
     cons: prose.list('Cons'),
     reads: prose.text('Reads'),

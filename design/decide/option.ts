@@ -66,6 +66,8 @@ export interface Option {
   readonly against?: readonly [points: number, why: string];
   /** A requirement that the option fails for the current answers. Caps its score below `minFitScore`. */
   readonly lacks?: string;
+  /** Set if an offline client's queue of changes can be replayed on it. An option that merges them still ranks higher, if it fits. */
+  readonly takesQueue?: true;
   /** The work that the generated code leaves to the user, for the current answers. */
   readonly unwritten?: string;
   /** The setting that the option needs to enforce a quorum, such as Mnesia's `majority: true`. */

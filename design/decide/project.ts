@@ -17,6 +17,7 @@ interface Project {
   readonly nodesSource?: string;
   readonly database?: Database;
   readonly namedByAddress?: string;
+  readonly isDiscoveryIdle?: true;
   readonly deployment?: Pick<ReleaseSetup, 'nodes'>;
   readonly isUnread?: true;
 }
@@ -41,7 +42,7 @@ export function situationFromProject(project: Project): Situation {
     // Assume that an application without a known driver runs no service. An umbrella root has no `app`.
     ...(runs.length > 0 ? { runs } : project.app !== undefined && { runs: ['none'] }),
     ...(project.nodes !== undefined && { nodes: project.nodes }),
-    ...(discoveryPackageOf(project) && { network: 'private' }),
+    ...(discoveryPackageOf(project) && !project.isDiscoveryIdle && { network: 'private' }),
     ...(project.namedByAddress && { disks: false }),
   };
 }

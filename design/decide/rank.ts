@@ -127,9 +127,12 @@ function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly 
 function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranking {
   const lighter = simplerSufficientOptionName(candidates, answers);
   const running = bestOnExistingService(candidates, answers) ?? inMemoryOption(candidates, answers);
+  const merging = answers.offline ? bestThatMerges(candidates, answers) : undefined;
   const ranked = candidates
     .map((candidate) => {
       const one = scoreCandidate(candidate, answers, needsServiceOrQuorum(candidate.option, answers) ? lighter : undefined);
+      if (merging && candidate.option.takesQueue && one.score >= merging.score)
+        return { one: demoteBelow(merging, one, queueReason), last: 1 };
       const yields = running !== undefined && one.score >= running.score && addsStatefulCluster(candidate.option, answers);
       return { one: yields ? demoteBelow(running, one, newServiceReason) : one, last: one.ruledOut ? 2 : Number(yields) };
     })
@@ -157,6 +160,13 @@ function inMemoryOption(candidates: readonly Candidate[], answers: Answers): Ran
     .filter(({ score, drawbacks }) => score > minFitScore && drawbacks.length === 0)
     .sort((one, other) => other.score - one.score)[0];
 }
+
+function bestThatMerges(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
+  const merging = candidates.filter(({ option }) => option.decides === 'each-side').map((one) => scoreCandidate(one, answers));
+  return merging.filter(({ score }) => score >= minFitScore).sort((one, other) => other.score - one.score)[0];
+}
+
+const queueReason = 'It takes an offline client’s changes too, but not on a node that is cut off.';
 
 /** Whether an option is a stateful cluster that the team does not run yet. */
 function addsStatefulCluster({ decides, on }: Option, { runs = [] }: Answers): boolean {
@@ -242,7 +252,7 @@ function unmetRequirements(option: Option, answers: Answers): readonly ScorePena
     [true, 4, option.lacks],
     [true, 4, capConflict(option, answers)],
     [
-      (decides === 'outside' || decides === 'majority') && offline,
+      (decides === 'outside' || decides === 'majority') && offline && !option.takesQueue,
       4,
       `Writes must continue while disconnected, and a node that is cut off from ${decides === 'majority' ? 'the quorum' : serviceNamesOf(option)} rejects them.`,
     ],

@@ -2,6 +2,7 @@
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import type { GeneratedCode, ProjectFacts } from '../code/types';
 import type { Assessment, NamedUseCase } from '../decide/assessment';
+import { limitTextOf } from '../decide/code-limits';
 import { rivalIn, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
@@ -88,6 +89,8 @@ export function evaluate(decision: Decision, code: GeneratedCode, project: Proje
       monitoring: assessment.monitoring,
       rollback: assessment.rollback,
     },
+    losses: assessment.losses,
+    limit: limitTextOf(use, selected.option as OptionId, option),
     gotchas: [...selected.watch, ...commonMistakes(option, guarantee, assessment, quorum)],
     debugging: debuggingOf(option, assessment, quorum, app),
     configuration: configurationOf(code, app),

@@ -27,6 +27,10 @@ export interface Evaluation {
   /** Setup, scale, discovery. */
   readonly cluster: readonly (LabelledText & { readonly repeatsRequirement?: true })[];
   readonly plan: Plan;
+  /** How a deploy, a restart or a partition loses data. */
+  readonly losses: readonly string[];
+  /** The load up to which the code holds. */
+  readonly limit?: string | undefined;
   readonly gotchas: readonly string[];
   readonly debugging: readonly LabelledText[];
   /** Settings, dependencies and children of the generated code. */

@@ -1,44 +1,44 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
-import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
+import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../core/text/markdown';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
-import { referToCode } from '../decide/code-marks';
 import { headlineOf, isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { obviousLoserReasons } from '../decide/shortlist';
 import type { ConsideredOption, Decision, Lesson } from '../decide/types';
-import { subjectOf } from '../evaluate/evaluate';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
-import { excerpt, shownCode } from './code';
 import type { Report } from './report';
+import { assumptionsText, standaloneWarningsOf, warningLines } from './warnings';
 
-const maxWords = 500;
+const maxWords = 360;
 
-/** Renders the decision, its CAP position, partition behaviour, steps, risks and code. Shortens the lists to approach `maxWords`. */
+/** Renders the decision, its CAP position, partition behaviour, steps and risks. Explains fewer assumptions to approach `maxWords`. */
 export function answerMarkdown(report: Report): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
-  const code = codeLines(report.code);
-  let text = nothingFitsMarkdown(report.decision) ?? renderSummary(report, code, maxQuestionsAsked);
-  for (let most = maxQuestionsAsked - 1; most > 0 && text.split(/\s+/).length > maxWords; most--) text = renderSummary(report, code, most);
+  const nothingFits = nothingFitsWithInferences(report);
+  let text = nothingFits ?? renderSummary(report, maxQuestionsAsked);
+  for (let most = maxQuestionsAsked - 1; !nothingFits && most > 0 && text.split(/\s+/).length > maxWords; most--)
+    text = renderSummary(report, most);
   const { kept = [] } = report.decision.situation;
   if (kept.length === 0) return text;
   return joinLines([text, `**${unmigratedAnswersTitle}**: ${unmigratedAnswersExplanation}`, '', ...bullets(kept.map(codeSpan))]);
 }
 
-/** What precedes the files where the code is written: the decision and its cost. Without code, the summary's steps are all that there is. */
+/** What precedes the files where the code is written: the decision and its warnings. Without code, the summary's steps are all that there is. */
 export function briefMarkdown(report: Report): string {
   const { decision, selected, code } = report;
   // The list of the files says why there are none.
   if (code.files.length === 0 && !code.exists) return answerMarkdown({ ...report, code: { ...code, none: undefined } });
   const warning = decision.chosen?.ruledOut || decision.nothingFits ? [`**Score**: ${scoreLine(selected)}`, ''] : [];
-  return joinLines([
-    decisionLine(report),
-    '',
-    ...warning,
-    ...fewerNodesLines(report),
-    `**Cost in a partition**: ${proseMarkdown(selected.guarantee.partitionCost)}`,
-    '',
-  ]);
+  return joinLines([decisionLine(report), '', ...warning, ...fewerNodesLines(report), ...warningLines(standaloneWarningsOf(report))]);
 }
+
+function nothingFitsWithInferences(report: Report): string | undefined {
+  const text = nothingFitsMarkdown(report.decision);
+  return text && report.inferences.length > 0 ? joinLines([text, ...inferenceLines(report)]) : text;
+}
+
+const inferenceLines = ({ inferences }: Report): readonly string[] =>
+  inferences.flatMap((text) => [`**Inferred**: ${proseMarkdown(text)}`, '']);
 
 const fewerNodesLines = ({ fewerNodes }: Report): readonly string[] => (fewerNodes ? [`**Nodes**: ${proseMarkdown(fewerNodes)}`, ''] : []);
 
@@ -98,15 +98,15 @@ export const unmigratedAnswersTitle = 'Kept from answers format 1';
 export const unmigratedAnswersExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
-function renderSummary(report: Report, code: readonly string[], most: number): string {
+function renderSummary(report: Report, explained: number): string {
   const { decision, selected } = report;
-  const { module, files } = report.code;
+  const { files } = report.code;
   const { guarantee, steps, watch } = selected;
-  const { chosen, assumed, nothingFits } = decision;
+  const { chosen, nothingFits } = decision;
+  const { limit } = report.evaluation;
   const rival = rivalIn(decision);
-  const { option } = subjectOf(decision, report.code);
-  // The shortest form has no words to spare.
-  const introducesModule = most > 1 && files.length > 0 && referToCode([...option.steps, ...watch]);
+  // A CP design's cost is that the minority side refuses, which the sides say.
+  const cost = guarantee.cap === 'CP' && selected.partition.majority !== selected.partition.minority ? [] : [guarantee.partitionCost];
   return joinLines([
     decisionLine(report),
     '',
@@ -116,33 +116,30 @@ function renderSummary(report: Report, code: readonly string[], most: number): s
     ...obviousLoserReasons(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
     ...fewerNodesLines(report),
+    ...inferenceLines(report),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
     '',
     ...bullets(
       [
         ...(decision.capChoice ? [`Choice: ${capChoiceText(decision.capChoice)}`] : []),
-        `Cost in a partition: ${guarantee.partitionCost}`,
+        ...cost.map((text) => `Cost in a partition: ${text}`),
         `Normal latency: ${guarantee.latency}`,
       ].map(proseMarkdown),
     ),
     ...titledBlock('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
-    ...(introducesModule ? [`**Generated module**: ${codeSpan(module)}`, ''] : []),
+    ...codeLines(report.code),
     ...titledBlock('Steps', numberedList(steps.map(proseMarkdown))),
-    ...titledBlock('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
-    ...titledBlock(
-      'Assumed',
-      bullets(assumed.slice(0, most).map(({ text, otherwise }) => `${proseMarkdown(text)} ${proseMarkdown(otherwise)}`)),
-    ),
-    ...code,
+    ...titledBlock('What goes wrong', bullets(watch.map(proseMarkdown))),
+    ...(limit && files.length > 0 ? [`**Limit**: ${proseMarkdown(limit)}`, ''] : []),
+    ...(decision.assumed.length > 0 ? [`**Assumed**: ${proseMarkdown(assumptionsText(report, explained))}`, ''] : []),
   ]);
 }
 
 function codeLines(code: GeneratedCode): readonly string[] {
-  const shown = shownCode(code);
-  if (!shown) return [];
-  if ('none' in shown) return [`**Code**: ${proseMarkdown(shown.none)}`, ''];
-  const about = [shown.start, code.tested && proseMarkdown(code.tested.text)].filter((text) => text !== undefined);
-  return [[`**Code**: ${codeSpan(shown.path)}.`, ...about].join(' '), '', ...fencedCodeLines(languageOf(shown.path), excerpt(shown.text))];
+  const { files, module, none, tested } = code;
+  if (files.length === 0) return none === undefined ? [] : [`**Code**: ${proseMarkdown(none)}`, ''];
+  const isNamed = files.some(({ text }) => text.includes(`defmodule ${module} `));
+  return [`**Code**: ${codeSpan(isNamed ? module : (files[0]?.path ?? ''))}. ${proseMarkdown(tested?.text ?? '')}`.trimEnd(), ''];
 }
 
 function titledBlock(title: string, lines: readonly string[]): readonly string[] {

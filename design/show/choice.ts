@@ -130,6 +130,7 @@ const legacyClauses: Partial<Record<QuestionId, Readonly<Record<string, string>>
   twice: { damage: 'duplicates do damage' },
   survives: { true: 'it must survive a deploy', false: 'it may be lost or can be rebuilt' },
   rolling: { false: 'it must survive a stop of all nodes' },
+  regions: { true: 'people use it from several regions', false: 'people use it from one region' },
   offline: { false: 'writes may wait for a connection' },
   alone: { true: 'each node can do it for itself', false: 'the nodes need each other for it' },
   shared: { true: 'other devices or the server itself read it', false: 'only requests of one browser read it' },

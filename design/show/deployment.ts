@@ -1,6 +1,7 @@
 /** The list “Before you deploy”, as data for the editor, as plain text and as Markdown. */
 import { backtickedName, codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
+import { correctIt } from '../code/requirements/nodes-connect';
 import type { Example, RequirementResult } from '../code/requirements/types';
 import { indented } from '../code/source';
 import { stepsOfKind } from '../code/steps';
@@ -24,7 +25,8 @@ export type Checklist = readonly { readonly title: string; readonly items: reado
 function itemOf({ status, need, requirement, place, action, reason, advice = '', check, examples }: RequirementResult): ChecklistItem {
   if (status === 'met') return { line: requirement };
   const where = place ? ` (${backtickedName(`${place.path}:${place.line}`)})` : '';
-  if (status === 'not-met' && !need) return { line: `Not met: ${requirement.slice(0, -1)}${where}. ${reason}`, details: advice, examples };
+  if (status === 'not-met' && !need)
+    return { line: `Not met: ${requirement.slice(0, -1)}${where}. ${reason}`, details: advice.replace(correctIt, '').trim(), examples };
   // The title of its group gives the reason of what the release needs to boot.
   const parts = [need !== 'boot' && reason, advice.slice(action.length).trim(), check && `Run \`${check.command}\`. ${check.expect}`];
   return { line: action, details: parts.filter(Boolean).join(' '), examples, isFolded: !need };
@@ -75,10 +77,12 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
 export const exampleTitleOf = (path: string | undefined): string =>
   path ? `In ${backtickedName(path)}:` : 'In the deployment’s settings:';
 
-/** Formats the list for a terminal, with the examples before its last group. `isBrief` omits the details and the examples. */
-export function checklistText(list: Checklist, isBrief = false): string {
-  const open = isBrief ? [] : list.flatMap(({ items }) => items.filter(({ isFolded }) => !isFolded));
-  const shown = open.filter(({ examples }) => examples?.length);
+/** Formats the list for a terminal, with the examples before its last group. */
+export function checklistText(list: Checklist): string {
+  const open = list.flatMap(({ items }) => items.filter(({ isFolded }) => !isFolded));
+  // The other examples of a manifest build on the workload that one of them adds.
+  const addsWorkload = ({ examples }: ChecklistItem) => Number(examples?.some(({ isNewWorkload }) => isNewWorkload));
+  const shown = open.filter(({ examples }) => examples?.length).sort((one, other) => addsWorkload(other) - addsWorkload(one));
   const lineOf = (item: ChecklistItem) =>
     [`- ${item.line}`, open.includes(item) && item.details, shown.includes(item) && `See example ${shown.indexOf(item) + 1}.`]
       .filter(Boolean)

@@ -52,11 +52,12 @@ export function decisionLines({ decision: { chosen, recommended, nothingFits, ca
 const scaleQuestions: Lines = ['nodes', ...loadQuestions];
 
 /** Renders the requirements, with only those assumptions that could change the decision. */
-export function requirements({ decision: { assumed, situation, capChoice }, evaluation }: Report): Lines {
+export function requirements({ decision: { assumed, situation, capChoice }, evaluation, inferences }: Report): Lines {
   const { kept = [] } = situation;
   return [
     ...labelledBullets([
       ...withoutLabels(['Use case', 'Assumed'], evaluation.requirements),
+      ...inferences.map((text) => ({ label: 'Inferred', text })),
       ...(capChoice ? [{ label: 'CAP choice', text: capChoiceText(capChoice) }] : []),
       ...assumed
         .slice(0, maxQuestionsAsked)
@@ -125,8 +126,12 @@ export function recommendation({ decision, selected, code }: Report): Lines {
       : 'Recommended';
   const rival = decision.chosen ? undefined : rivalIn(decision);
   const margin = rival ? `, at ${selected.score} against ${rival.score} for ${proseMarkdown(rival.name)}` : '';
+  // CAP does not decide between two options on the same side.
+  const { cap } = selected.guarantee;
+  const isAlike = rival?.guarantee.cap === cap && cap !== 'neither';
+  const edge = isAlike ? ` ${proseMarkdown(`“${rival.name}” is ${cap} too, but ranks lower. ${rival.why}`)}` : '';
   return [
-    `${lead}: **${proseMarkdown(selected.name)}**${margin}. ${consistencyFitText(subjectOf(decision, code).use, selected.guarantee)}`,
+    `${lead}: **${proseMarkdown(selected.name)}**${margin}. ${consistencyFitText(subjectOf(decision, code).use, selected.guarantee)}${edge}`,
     '',
   ];
 }

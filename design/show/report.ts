@@ -8,7 +8,8 @@ import { isUndecided, kindQuestion, optionFor, selectedOptionOf, useCaseOf } fro
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Decision, Recommendation, Situation } from '../decide/types';
-import { evaluate } from '../evaluate/evaluate';
+import { evaluate, subjectOf } from '../evaluate/evaluate';
+import { inferencesOf } from '../evaluate/inferences';
 import { fewerNodesText } from '../evaluate/requirements';
 import type { Evaluation } from '../evaluate/types';
 
@@ -20,6 +21,8 @@ export interface Report {
   readonly evaluation: Evaluation;
   /** Says that the project has fewer nodes than the design is for. */
   readonly fewerNodes?: string | undefined;
+  /** The answers from the project's files on which the decision turns, as sentences. */
+  readonly inferences: readonly string[];
   /** The day of the decision in UTC: `2026-03-14`. Older records have none. */
   readonly date?: string | undefined;
   /** The Decision line of the saved decision that this one replaced. */
@@ -40,7 +43,8 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
   const fewerNodes = fewerNodesText(use, decided.situation, project);
-  return { decision, selected, code, evaluation: evaluate(decision, code, project), date, fewerNodes };
+  const inferences = inferencesOf(decision, subjectOf(decision, code).option, project);
+  return { decision, selected, code, evaluation: evaluate(decision, code, project), date, fewerNodes, inferences };
 }
 
 /** Generates the selected option's code, with a note on any work left to the user. Has no files if nothing fits and nothing was picked. */
@@ -62,10 +66,11 @@ export function titleOf({ name, kind }: Situation): string {
 }
 
 /** A report as `--format json` prints it. */
-export function reportJson({ decision, evaluation, code, verbatim }: Report): object {
+export function reportJson({ decision, evaluation, code, inferences, verbatim }: Report): object {
   return {
     ...decision,
     evaluation: { ...evaluation, cluster: evaluation.cluster.map(({ label, text }) => ({ label, text })) },
+    inferences,
     tested: code.tested,
     deployment: code.requirements,
     remainingSteps: remainingSteps(code),

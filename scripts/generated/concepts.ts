@@ -15,9 +15,27 @@ import {
 import { section } from '../../design/show/evaluation';
 import { reportOf } from '../../design/show/report';
 
+/** The commands of an advice that match `pattern`, as a block. The plans have them within sentences. */
+function commandsIn(advice: string, pattern: RegExp): string {
+  const commands = advice.split('`').filter((text, index) => index % 2 === 1 && pattern.test(text));
+  return ['```sh', ...commands, '```'].join('\n');
+}
+
+const toxiproxyAdvice = toxiproxyPartitionAdvice('Postgres');
+
 const clusterToolGuides = {
-  'Cut nodes apart': iptablesPartitionAdvice,
-  'Cut a node from a service': toxiproxyPartitionAdvice('Postgres'),
+  'Cut nodes apart': [
+    commandsIn(iptablesPartitionAdvice, /^iptables -I/),
+    'In staging, run this as root on one host, once for each peer on the other side. Packets are dropped silently, so `:nodedown` comes only after 45 to 75 s with the default `net_ticktime`. To heal the partition:',
+    commandsIn(iptablesPartitionAdvice, /^iptables -D/),
+  ].join('\n\n'),
+  'Cut a node from a service': [
+    commandsIn(toxiproxyAdvice, /^toxiproxy-cli create/),
+    'In staging, run this with `toxiproxy-server` beside one node, and point that node at the first address. Then drop its requests and the replies, while the connections stay open:',
+    commandsIn(toxiproxyAdvice, /toxic add/),
+    'To heal the link:',
+    commandsIn(toxiproxyAdvice, /toxic remove/),
+  ].join('\n\n'),
   'Follow a request across nodes': traceCorrelationAdvice,
   'Observe a remote node': remoteObserverAdvice('my_app'),
   'Watch the clocks': clockSkewAdvice,

@@ -97,7 +97,7 @@ test('in an umbrella application, the patch applies in the folder that the messa
     [`apps/shop/${application}`]: project[application],
   });
   const { stderr: input } = await netsplit(args, { cwd: path.join(cwd, 'apps/shop') });
-  const named = /`git apply` in (.*)\. Proposed changes/.exec(input)?.[1] ?? assert.fail(input);
+  const named = /`2>&1 \| git -C (.*) apply`\. Proposed changes/.exec(input)?.[1] ?? assert.fail(input);
   const run = spawnSync('git', ['apply'], { cwd: named, input, encoding: 'utf8' });
   assert.equal(run.status, 0, `${run.stderr}${input}`);
   assert.match(read(cwd, 'config/runtime.exs') + read(cwd, 'apps/shop/mix.exs'), /config :ra,[\s\S]*\{:ra, /);

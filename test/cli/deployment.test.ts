@@ -180,9 +180,10 @@ for (const [name, files, ...expected] of [
         [],
       );
       assert.deepEqual(JSON.parse((await netsplit(['check', '--no-cache', '--format', 'json'], { cwd })).stdout).findings, []);
-      // Only `DNSCluster` may rule Raft out for the next design.
-      if (index === 0)
-        assert.equal((await mixProjectAt(cwd)).namedByAddress?.split(' ')[0], name.includes('Phoenix') ? '`DNSCluster`' : undefined);
+      // Nothing rules Raft out for the next design, and only `DNSCluster` leaves a doubt.
+      if (index > 0) continue;
+      const { namedByAddress, idleByAddress } = await mixProjectAt(cwd);
+      assert.deepEqual([namedByAddress, idleByAddress?.split(' ')[0]], [undefined, name.includes('Phoenix') ? '`DNSCluster`' : undefined]);
     }
   });
 
@@ -234,7 +235,7 @@ end`,
     const edited = released.replace('config: [', 'connect: {Node, :connect, []},\n        config: [');
     for (const before of [released, edited]) {
       write(cwd, { [runtime]: before });
-      if (!platform) assert.equal((await mixProjectAt(cwd)).namedByAddress !== undefined, before === edited);
+      if (!platform) assert.equal((await mixProjectAt(cwd)).idleByAddress !== undefined, before === edited);
       await generate(cwd, 'libcluster', platform);
       assert.equal(read(cwd, runtime), before === edited ? edited : current);
     }

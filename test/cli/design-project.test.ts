@@ -65,7 +65,7 @@ test('children go into the application module at any path, unless a supervisor b
   const project = await mixProjectAt(cwd);
   assert.deepEqual([project.supervisors, project.pubsub], [['lib/boot.ex', 'lib/trees/main.ex'], 'Shop.Bus']);
   const edited = codeForOption('pubsub-cache', 'cache', 'prices', project).files.find((file) => file.path === 'lib/boot.ex')?.text ?? '';
-  assert.match(edited, /\[Shop\.Tree, Shop\.Prices\]/);
+  assert.match(edited, /\[\s+Shop\.Tree,\s+\{Cluster\.Supervisor,\n.*\s+Shop\.Prices\s+\]/);
   assert.doesNotMatch(edited, /Phoenix\.PubSub/);
 });
 

@@ -42,7 +42,7 @@ test('--kind alone prints a plain-text summary, and names a question that could 
   assert.equal(status, 0);
   assert.deepEqual(
     stdout.match(/^[A-Z][\w -]+(?=:|$)/gm)?.slice(0, 10),
-    ['Decision', 'Score', 'Runner-up', 'CAP', 'In a partition', 'Generated module', 'Steps', 'What goes wrong', 'Assumed', 'Code'],
+    ['Decision', 'Score', 'Runner-up', 'CAP', 'In a partition', 'Code', 'Steps', 'What goes wrong', 'Limit', 'Assumed'],
     stdout,
   );
   assert.match(stdout, /^3\. .*\n\n/m);
@@ -283,7 +283,7 @@ test('--code creates missing files, and prints a diff for existing ones without 
   write(cwd, { [file]: elapsedSource });
   const again = await run();
   assert.equal(again.status, 0);
-  assert.match(again.stderr, /^Wrote 0 files\.$/m);
+  assert.doesNotMatch(again.stderr, /^Wrote /m);
   assert.match(again.stderr, /exist and were not changed[\s\S]*^-defmodule Elapsed do$/m);
   assert.equal(read(cwd, file), elapsedSource);
 });

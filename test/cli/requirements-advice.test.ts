@@ -76,10 +76,14 @@ test('what the change introduces is not met, unless a deployment file supplies i
   const supplied = await jsonIn(directory(t, render('{key: RA_DATA_DIR, value: /data}')), 'raft');
   assert.deepEqual([supplied('own-disk').status, supplied('member-list').status], ['unknown', 'not-met']);
 
-  // Once the code is in the project, a secret store may have its variables.
+  // Once the code is in the project, a secret store may have its variables. Only those that stop the boot stay unmet.
   await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
   assert.match(read(cwd, 'lib/shop/startup_probe.ex'), /def check!/);
-  assert.deepEqual([...new Set((await jsonIn(cwd, 'raft')).results.map(({ status }) => status))], ['unknown']);
+  const open = (await jsonIn(cwd, 'raft')).results.filter(({ status }) => status !== 'unknown');
+  assert.deepEqual(
+    open.map(({ id, need }) => `${id} ${need}`),
+    ['own-disk boot', 'member-list boot'],
+  );
 });
 
 test('a lone Compose service is one node, unless it is for development or Kamal deploys the release', async (t) => {
@@ -173,7 +177,7 @@ test('an application of an umbrella is judged by the umbrella’s release', asyn
       'defmodule All.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps", releases: [all: [cookie: "abc"]]]\nend\n',
     'apps/shop/mix.exs': base['mix.exs']?.replace('app: :shop,', '$& config_path: "../../config/config.exs",') ?? '',
   });
-  const { stdout } = await netsplit(['decide', '--kind', 'cluster'], { cwd: `${cwd}/apps/shop` });
+  const { stdout } = await netsplit(['decide', '--kind', 'cluster', '--format', 'markdown'], { cwd: `${cwd}/apps/shop` });
   assert.match(stdout, /Check that all nodes have one cookie/);
 });
 
@@ -187,7 +191,8 @@ test('the terminal, the JSON and the saved decision have the list, also in a sec
   );
   const decide = (...flags: string[]) => netsplit(['decide', '--kind', 'state', '--name', 'Tally', '--option', 'ra', ...flags], { cwd });
   const order = /Before you deploy[\s\S]*\n- .*Add a `startupProbe`[\s\S]*What to check[\s\S]*Once it runs[\s\S]*doctor --probe/;
-  assert.match((await decide()).stdout, order);
+  assert.match((await decide()).stdout, /^Before you deploy: \d+ requirements, \d not met\./m);
+  assert.match((await decide('--format', 'markdown')).stdout, order);
   const { deployment: results, remainingSteps } = JSON.parse((await decide('--format', 'json', '--write')).stdout);
   assert.deepEqual([results[0].id, results[0].status, remainingSteps[0]], ['rollout-waits', 'not-met', 'Run `mix deps.get`.']);
   assert.match(read(cwd, 'project-learnings.md'), order);
@@ -224,7 +229,7 @@ test('no example renames a node blindly, or copies a Compose service', async (t)
     unknown.requirements?.flatMap(({ examples = [] }) => examples),
     [],
   );
-  assert.match(unknown.result('stable-name').advice ?? '', /`rel\/env\.sh\.eex:2` names it.*Change discovery/);
+  assert.match(unknown.result('stable-name').advice ?? '', /`rel\/env\.sh\.eex:2` names it now\.$/);
   assert.match(unknown.result('member-list').reason, /does not boot/);
   const lone = 'services:\n  shop:\n    build: .\n    ports: ["4000:4000"]\n  worker:\n    build: .\n    deploy: {replicas: 0}\n';
   const { status, advice = '', examples } = (await codeIn(t, { ...base, 'compose.yaml': lone }, 'delta-crdt')).result('never-all-stopped');
@@ -404,7 +409,7 @@ test('beside a discovery that is not read, no network is prescribed, and a new n
   assert.match(unread, /Give each member a node name.*must find the new names too, or be replaced, in the same deploy/);
   assert.doesNotMatch(unread, /\.internal|IPv6/);
   const known = await listWith(topologyOf('Epmd', 'hosts: Enum.map(String.split(System.get_env("CLUSTER_NODES")), &String.to_atom/1)'));
-  assert.match(known, /distribution to IPv6/);
+  assert.match(known, /Run distribution over IPv6/);
   assert.doesNotMatch(known, /cannot read your discovery/);
 });
 
@@ -479,9 +484,10 @@ test('the terminal lists all that is to do before the examples, and ends with th
   const rest = lines.slice(lines.indexOf('Example 1:'), lines.indexOf('Once it runs:'));
   assert.ok(rest.length > 0 && !rest.some((line) => line.startsWith('- ')));
   assert.deepEqual(
-    lines.flatMap((line) => /See example (\d+)\.$/.exec(line)?.[1] ?? []),
+    lines.flatMap((line) => /See example (\d+)\.$/.exec(line)?.[1] ?? []).sort(),
     rest.flatMap((line) => /^Example (\d+):$/.exec(line)?.[1] ?? []),
   );
+  assert.match(rest.join('\n'), /^Example 1:\n.*\n.*Add a copy of the Deployment.*\n +kind: StatefulSet[\s\S]*volumeClaimTemplates/);
   assert.match(lines.at(-1) ?? '', /doctor --probe/);
 });
 

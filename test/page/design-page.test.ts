@@ -112,7 +112,7 @@ test('with forced colours, the picked option and the side that accepts writes re
   await page.picture('design forced colours');
 });
 
-test('for every kind the first screen has at most 400 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
+test('for every kind the first screen has at most 480 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
   const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
     for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }, { kind, partition: 'continue' }]) {
@@ -127,7 +127,7 @@ test('for every kind the first screen has at most 400 words and no name from the
         assert.ok(text.includes(renderedText(part)), `${name}: ${part}`);
       assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated/, name);
       const words = text.split(' ').filter((word) => /\p{L}/u.test(word)).length;
-      assert.ok(words <= 400, `${name}: ${words} words`);
+      assert.ok(words <= 480, `${name}: ${words} words`);
       for (const { bottom } of await boxes(page, 'h1, .cap, .actions, .trade-off, .cut'))
         assert.ok(bottom <= editorSize.height, `${name}: ${bottom}`);
       assert.equal((await overflow(page)).right, 0, name);
@@ -197,9 +197,9 @@ test('assumed and optional questions can be answered, and the partition diagram 
   await page.page.keyboard.type('7\n');
   assert.match((await cutText(page)) ?? '', /^7 nodes, cut 4 \| 3\./);
   await page.page.getByText('More questions').click();
-  await page.page.getByRole('button', { name: 'Do people use it from several regions?' }).click();
+  await page.page.getByRole('button', { name: 'Do the nodes run in several regions or data centres?' }).click();
   await page.page.getByRole('button', { name: 'Yes', exact: true }).click();
-  await page.page.getByRole('button', { name: 'Do people use it from several regions? Yes' }).waitFor();
+  await page.page.getByRole('button', { name: 'Do the nodes run in several regions or data centres? Yes' }).waitFor();
 });
 
 test('another option can be picked by keyboard or in the comparison, is used by the buttons, and can be reverted', async () => {
@@ -506,7 +506,8 @@ test('the CAP question is visible from the start, and changing its answer replac
   await design.page.getByRole('radio', { name: /^Consistency/, checked: true }).waitFor();
   await design.page.getByText('It goes on').click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);
-  assert.match(await design.page.locator('.assumptions').innerText(), /may be lost/);
+  assert.match(await design.page.locator('.warnings').innerText(), /may be lost/);
+  assert.match(await design.page.locator('.costs.caution').innerText(), /^What can be lost: Everything, if all nodes stop/);
   await show(design, { kind: 'ids' });
   assert.equal(await design.page.locator('.cap-switch').count(), 0);
 });

@@ -30,7 +30,7 @@ export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
   const list = checklistLines(checklistOf(code));
   const requirements = list.length > 0 ? [`${checklistTitle}:`, ...list] : [];
-  const steps = numberedList([childrenToStartText(code) ?? [], nextSteps(code, ' (`platform`)')].flat());
+  const steps = numberedList([childrenToStartText(code) ?? [], nextSteps(code, 'answer `platform`, and generate the code again')].flat());
   if (code.files.length === 0 && !code.manual)
     return [`No files were generated. ${code.none ?? ''}`.trimEnd(), ...steps, ...requirements].join('\n').trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} ${codeSpan(path)}:`, ...fencedCodeLines(languageOf(path), text)];

@@ -22,6 +22,7 @@ import { requirementIdLines } from '../../../design/show/deployment';
 import { documentMarkdown } from '../../../design/show/document';
 import { reopen } from '../../../design/show/reopen';
 import { type Report, reportOf } from '../../../design/show/report';
+import { leftToYouTitle, warningLines, warningsOf } from '../../../design/show/warnings';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -162,7 +163,9 @@ async function decisionText(
   const report = { ...decided, code: await judgedCode(decided.code, cwd, workspace) };
   if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
-  return code ? `${text}\n\n${printableLines(codeMarkdown(await checkedCode(report.code, cwd, workspace)))}` : text;
+  if (!code) return text;
+  const warnings = report.code.files.length > 0 ? warningLines(warningsOf(report).filter(({ title }) => title !== leftToYouTitle)) : [];
+  return [text, '', printableLines([...warnings, codeMarkdown(await checkedCode(report.code, cwd, workspace))].join('\n'))].join('\n');
 }
 
 function briefDecision(report: Report, includesCode: boolean): string {
@@ -177,6 +180,7 @@ function briefDecision(report: Report, includesCode: boolean): string {
     `${name}, ${score} of 10: ${why}`,
     ...newServiceLines(report),
     ...(report.fewerNodes ? [report.fewerNodes] : []),
+    ...(includesCode && report.code.files.length > 0 ? [] : report.inferences),
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
     ...(decision.capChoice ? [capChoiceText(decision.capChoice)] : []),

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { escapeMarkdown } from '../../../core/text/markdown';
+import { countWithNoun } from '../../../core/text/words';
 import type { ProjectFacts } from '../../../design/code/types';
 import { headlineOf, irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
@@ -12,7 +13,7 @@ import { situationFromProject } from '../../../design/decide/project';
 import { allQuestions, nameField, optionError, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { answerMarkdown, briefMarkdown } from '../../../design/show/answer';
-import { checklistOf, checklistText, checklistTitle } from '../../../design/show/deployment';
+import { checklistTitle } from '../../../design/show/deployment';
 import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
 import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
@@ -115,10 +116,11 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const isCountGiven = set.nodes !== undefined || given?.situations.every(({ nodes }) => nodes !== undefined);
   if (project.nodesSource && !isCountGiven)
     host.note(`the number of nodes, ${project.nodes}, comes from ${project.nodesSource}. To change it, pass \`--set nodes=N\`.`);
+  const replies = given ? [] : repliesAsFlags(first.decision.situation, known);
+  // A run whose output is piped cannot ask again.
+  if (!given && directory !== undefined) host.note(`to run this again without questions, add \`${replies.map(shellQuote).join(' ')}\`.`);
   if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
-    host.stdout.write(
-      terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),
-    );
+    host.stdout.write(terminalFooter(first, [...parsed.args, ...replies], parsed, host));
   // Write the code last, so that a failure there does not lose a decision that took many answers.
   if (directory === undefined) return 0;
   await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host, workspace);
@@ -151,17 +153,18 @@ function noteInputProblems(design: Format1 | undefined, reports: readonly Return
   for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
 }
 
-/** The summary has one line for each requirement. `--code` and the other formats have the reasons and examples. */
+/** The summary only counts the requirements. `--code` and the other formats have their reasons and examples. */
 function printRequirements(reports: readonly Report[], host: Host): void {
   for (const { code, verbatim } of reports) {
     if (!code.requirements || verbatim !== undefined) continue;
-    const list = withMixPrefix(printableLines(checklistText(checklistOf({ ...code, notes: [] }), true)), host.env);
-    host.stdout.write(`\n${coloursFor(host.stdout, host.env).bold(checklistTitle)}\n${list}\n\n\`--format markdown\` says why, and how.\n`);
+    const unmet = code.requirements.filter(({ status }) => status === 'not-met').length;
+    const counts = `${countWithNoun(code.requirements.length, 'requirement')}${unmet > 0 ? `, ${unmet} not met` : ''}`;
+    host.stdout.write(`\n${coloursFor(host.stdout, host.env).bold(checklistTitle)}: ${counts}. \`--format markdown\` lists them.\n`);
   }
 }
 
 function renderBriefs(reports: readonly Report[], { stdout, env }: Host): string {
-  const text = `${reports.map(briefMarkdown).join('\n')}\n\`--format markdown\` has the plan, with its reasons and examples.\n`;
+  const text = `${reports.map(briefMarkdown).join('\n')}\n\`--format markdown\` has the plan.\n`;
   return markdownForTerminal(printableLines(text), coloursFor(stdout, env));
 }
 

@@ -17,7 +17,7 @@ import { Failure } from '../failure';
 import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
-import { printableLines, withMixPrefix } from '../terminal/text';
+import { printableLines, shellQuote, withMixPrefix } from '../terminal/text';
 import { checkedCode, type LazyWorkspace } from './mix-project';
 
 /**
@@ -51,13 +51,17 @@ export async function writeCode(
   const listed = (files: readonly CodeFile[]) => files.map((file) => `${shown(file)}: ${file.what}`);
   const none = `Wrote no files. ${code.none ?? ''}`.trimEnd();
   const start = apply && edited.length > 0 ? undefined : childrenToStartText(code);
-  say(code.files.length === 0 ? none : `Wrote ${countWithNoun(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : []));
+  if (code.files.length === 0) say(none);
+  // The first file is the one to read. The other new ones describe themselves.
+  const [main, ...helpers] = created;
+  if (main) say(`Wrote ${countWithNoun(created.length, 'file')}.`, ...listed([main]), ...helpers.map(shown));
+  if (start) say(start);
   if (apply && edited.length > 0) say(`Changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited));
   if (apply && differing.length > 0) say(`Kept your version of ${differing.map(shown).join(', ')}.`);
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     say('Add to `deps` in mix.exs:', code.dependencies.map(dependencyText).join(',\n'));
   for (const edit of code.manual ?? []) say(`Change ${shown(edit)} by hand. ${edit.what}`, edit.text.trimEnd().replace(/^(?=.)/gm, '  '));
-  const steps = nextSteps(checked, ' with `--set platform=kubernetes`, `fly` or `hosts`');
+  const steps = nextSteps(checked, 'rerun with `--set platform=kubernetes`, `fly` or `hosts`');
   if (steps.length > 0) say('Next steps', ...steps.map((step, index) => `${index + 1}. ${step}`));
   const list = checklistOf(checked);
   if (list.length > 0) say(checklistTitle, checklistText(list));
@@ -67,9 +71,8 @@ export async function writeCode(
   const patched = [...edited, ...differing];
   const holdsAll = (folder: string) => patched.every((file) => isWithin(folder, path.join(root, file.path)));
   const base = selfAndAncestors(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
-  const advice =
-    conflict ??
-    `${applying === 'never' ? 'Pipe' : 'Run again with `--apply`, or pipe'} this diff to \`patch -p1\` or \`git apply\`${base === host.cwd ? '' : ` in ${base}`}.`;
+  const piped = base === host.cwd ? '`2>&1 | git apply` or `2>&1 | patch -p1`' : `\`2>&1 | git -C ${shellQuote(base)} apply\``;
+  const advice = conflict ?? `Run again with ${applying === 'never' ? '' : '`--apply`, or with '}${piped}.`;
   host.note(`these files exist and were not changed. ${advice} Proposed changes:`);
   const patch = patched.map((file) => patchOf(file, relativePath(base, path.join(root, file.path)))).join('');
   host.stderr.write(host.stderr.isTTY ? printableLines(patch.replaceAll('\r\n', '\n')) : patch);

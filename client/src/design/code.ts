@@ -12,6 +12,7 @@ import { manualEditLines } from '../../../design/show/code';
 import { checklistLines, checklistOf, checklistTitle } from '../../../design/show/deployment';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
+import { leftToYouTitle, standaloneWarningsOf, warningLines, warningsTitle } from '../../../design/show/warnings';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
 import { localClusterButton } from '../cluster/offer';
 import { showPreview } from '../preview/preview';
@@ -45,7 +46,8 @@ export async function previewGeneratedFiles(
   const uriOf = (path: string) => Uri.joinPath(folder, path);
   const shown = (path: string) => workspace.asRelativePath(uriOf(path), false);
   const project = await projectOf(folder);
-  const { code, selected, evaluation } = reportOf(decision, project);
+  const report = reportOf(decision, project);
+  const { code, selected, evaluation } = report;
   const [first] = code.files;
   if (!first && !code.manual && !code.requirements)
     return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes.map(({ text }) => text)].join(' ') };
@@ -64,6 +66,7 @@ export async function previewGeneratedFiles(
   const judged = hasMixFile ? await judgedIn(folder, code, [...created, ...edited]) : code;
   const checked = first && hasMixFile ? withOutlook(judged, await outlookIn(folder, [...created, ...edited]), true) : judged;
   const checklist = checklistOf(checked, true);
+  const warnings = standaloneWarningsOf(report);
   const remaining = [
     ...(differing.length > 0 ? [`Your version of ${paths(differing)} was kept. Compare it with the wizard’s.`] : []),
     ...(unlisted.length > 0 ? [`Add ${unlisted.map(dependencyText).join(', ')} to your dependencies.`] : []),
@@ -73,6 +76,7 @@ export async function previewGeneratedFiles(
   const edits = [...created.map((file) => ({ ...file, before: undefined })), ...edited];
   const steps = joinLines([
     ...section(1, 'Next steps', [proseMarkdown([selected.sentence, first ? [] : (code.none ?? [])].flat().join(' ')), '']),
+    ...section(2, warningsTitle, warningLines(warnings.filter(({ title }) => title !== leftToYouTitle))),
     ...section(2, 'Remaining steps', numberedList(remaining.map(proseMarkdown))),
     ...section(2, 'Change by hand', manualEditLines(code)),
     ...section(2, checklistTitle, checklistLines(checklist)),
@@ -100,6 +104,7 @@ export async function previewGeneratedFiles(
   await showPreview({
     title: `Create the files for ${code.module}`,
     caveats: left ? [left.trim()] : [],
+    warnings,
     steps: remaining,
     checklist,
     files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),

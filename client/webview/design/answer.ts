@@ -5,13 +5,14 @@ import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
+import { type WarningGroup, warningsOf, warningsTitle } from '../../../design/show/warnings';
 import { simulatedOptionOf } from '../../../design/simulate/scenario-for';
 import { eyebrow, listSection, title, toneIcon } from '../parts';
-import { prose } from '../prose';
+import { bullets, prose } from '../prose';
 import { evaluationTabs } from './evaluation';
 import type { AnswerParts, DecidedPage } from './model';
 import { partitionFigure } from './partition';
-import { capBadge } from './parts';
+import { capBadge, fold } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
 import { trialButton, trialView } from './trial';
@@ -64,29 +65,28 @@ function decisionTab(page: DecidedPage): TemplateResult {
   const { decision, selected, recommended } = page;
   const isPicked = selected.option !== recommended.option;
   const rival = rivalIn(decision);
-  // Risks that name functions or settings make sense only beside the code.
-  const risk = selected.watch.find((text) => !text.includes('`'));
+  const [loss, ...others] = warningsOf(page);
   const scores = html`<ul class="plain scores">
     ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
     ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
   return html`
     <div class="figures">
-      <div>${tradeOffFigure(page)} ${scores} ${assumptions(page)}</div>
+      <div>${tradeOffFigure(page)} ${scores}</div>
       <div>
-        <h2>What you give up</h2>
+        <h2>${warningsTitle}</h2>
         <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
         <p class="costs"><strong>Normal latency:</strong> ${prose(selected.guarantee.latency)}</p>
-        ${risk === undefined ? nothing : html`<p class="costs callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
+        ${loss && html`<p class="costs callout caution"><strong>${loss.title}:</strong> ${prose(loss.items.join(' '))}</p>`}
       </div>
     </div>
+    <div class="warnings">${others.map(warningView)}</div>
     ${listSection(unmigratedAnswersTitle, decision.situation.kept ?? [], keptAnswersView)}
   `;
 }
 
-function assumptions({ decision: { assumed } }: DecidedPage): TemplateResult | typeof nothing {
-  if (assumed.length === 0) return nothing;
-  return html`<p class="costs assumptions"><strong>This advice assumes:</strong> ${prose(assumed.map(({ text }) => text).join(' '))}</p>`;
+function warningView({ title, items, canWait }: WarningGroup): TemplateResult {
+  return canWait ? fold(title, bullets(items)) : html`<p class="costs"><strong>${title}:</strong> ${prose(items.join(' '))}</p>`;
 }
 
 function keptAnswersView(kept: readonly string[]): TemplateResult {

@@ -33,7 +33,8 @@ export function nothingFitsView(page: DecidedPage): AnswerParts {
       <p>${lesson?.reason ?? nothingFitsText}</p>`,
     actions: lesson?.example ? simulateButton(page) : nothing,
     picture: lessonFigure(page),
-    body: html`${listSection(compromisesTitle, lesson?.compromises ?? [], compromisesView)}
+    body: html`${page.inferences.map((text) => html`<p class="callout caution">${prose(text)}</p>`)}
+      ${listSection(compromisesTitle, lesson?.compromises ?? [], compromisesView)}
       ${listSection(relaxTitle, ways, () => html`<div class="use-cases">${ways.map(way)}</div>`)}
       ${fold(obstaclesTitle, html`<ul>${obstacles}</ul>`)}`,
   };

@@ -4,6 +4,7 @@ import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
 import { type Checklist, type ChecklistItem, checklistTitle, exampleTitleOf } from '../../../design/show/deployment';
+import { type WarningGroup, warningsTitle } from '../../../design/show/warnings';
 import { tokensOf } from '../tokens';
 import tokensStyle from '../tokens.css';
 import style from './preview.css';
@@ -14,6 +15,7 @@ export interface PreviewText {
   readonly title: string;
   /** What to know before applying. */
   readonly caveats: readonly string[];
+  readonly warnings?: readonly WarningGroup[];
   /** What to do after applying, in order. */
   readonly steps?: readonly string[];
   readonly checklist?: Checklist;
@@ -37,7 +39,7 @@ scrollTo(0, api.getState()?.top ?? 0);
 onscroll = () => api.setState({ top: scrollY });`;
 
 export function previewPage(
-  { title, caveats, steps = [], checklist = [], saves }: PreviewText,
+  { title, caveats, warnings = [], steps = [], checklist = [], saves }: PreviewText,
   files: readonly PreviewFile[],
   nonce: string,
 ): string {
@@ -57,8 +59,19 @@ export function previewPage(
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
 <span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
-<main>${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
+<main>${warningsSection(warnings)}${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
+}
+
+/** Each group is one paragraph, so that the diffs stay in sight. */
+function warningsSection(groups: readonly WarningGroup[]): string {
+  const paragraphs = (some: readonly WarningGroup[]) =>
+    some.map(({ title, items }) => `<p><strong>${title}:</strong> ${proseToHtml(items.join(' '))}</p>`).join('');
+  const [open, folded] = [groups.filter(({ canWait }) => !canWait), groups.filter(({ canWait }) => canWait)];
+  const titles = folded.map(({ title }) => title).join(' · ');
+  return groups.length > 0
+    ? `<section class="after warnings" aria-label="${warningsTitle}">${paragraphs(open)}</section>${fold(titles, paragraphs(folded))}`
+    : '';
 }
 
 function stepsSection(steps: readonly string[]): string {

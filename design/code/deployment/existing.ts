@@ -125,6 +125,20 @@ export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] =
   return hasOther ? { library: 'other', dials: 'unknown' } : undefined;
 }
 
+/** Whether the project has `DNSCluster`, or another discovery that is not libcluster. */
+export function hasOtherDiscovery(project: ProjectFacts): boolean {
+  const { library } = discoveryOf(project, project.deployment?.nodes[0]?.discovery) ?? {};
+  return library !== undefined && library !== 'libcluster';
+}
+
+/** Whether a deployment file sets an environment variable on every node, or names it and is not read. */
+export function suppliesVariable({ deployment }: ProjectFacts, variable: string): boolean {
+  const { nodes = [], mentioned = [] } = deployment ?? {};
+  return (
+    mentioned.includes(variable) || (nodes.length > 0 && nodes.every(({ variables }) => variables.some(([name]) => name === variable)))
+  );
+}
+
 /** The first literal list of a store's members or a topology's hosts, other than the templates' sample. One node is no cluster. */
 export function listedNodesIn(code: string, isSample: (nodes: readonly string[]) => boolean): readonly string[] | undefined {
   return [...code.matchAll(/\b(?:hosts|members|(?:cluster_|mnesia_)?nodes):\s*\[(?:\s*:"?[\w-]+@[\w.:-]+"?,?)+\s*\]/g)]

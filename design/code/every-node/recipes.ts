@@ -6,5 +6,5 @@ import everyNode from './worker.ex';
 
 export const recipes: Recipes = {
   entity: { ...moduleRecipe(entity, 'One process for each id, on each node that asks for it.'), children: registryAndSupervisor },
-  other: supervisedRecipe(everyNode, 'Does the work, on each node.'),
+  other: supervisedRecipe(everyNode, 'Does the work every minute, on each node.'),
 };

@@ -14,7 +14,7 @@ export const recipes: Recipes = {
       config,
       'The number of this node.',
     ]),
-    notes: [{ kind: 'deploy', text: 'In production, give each running node its own `NODE_NUMBER`, from 0 to 1023.' }],
+    notes: [{ kind: 'boot', text: 'In production, give each running node its own `NODE_NUMBER`, from 0 to 1023.' }],
   },
   other: { pieces: [['lib/my_app/schema.ex', schema, 'Gives schemas ids that sort by time.']], needs: ['ecto'] },
 };

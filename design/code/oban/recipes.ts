@@ -17,6 +17,15 @@ const testConfig = `import Config
 config :my_app, Oban, testing: :manual
 `;
 
+const schedules: NonNullable<Recipe['schedules']> = [
+  ['"0 3 * * *"', 'A new cron entry runs `MyApp.Thing` every night at 03:00 UTC (`0 3 * * *`), with the id `"nightly"`.'],
+  [
+    'Oban.Plugins.Lifeline',
+    'Lifeline applies to all your Oban jobs: one that runs for more than 30 minutes is started again. Raise `rescue_after` if you have such jobs.',
+  ],
+  ['Oban.Plugins.Pruner', 'Oban’s Pruner is new: it deletes finished and discarded jobs after seven days.'],
+];
+
 function obanRecipe(template: string, what: string, config: string): Recipe {
   return {
     pieces: [
@@ -28,6 +37,7 @@ function obanRecipe(template: string, what: string, config: string): Recipe {
     children: [obanChild],
     needs: ['oban'],
     databases: ['PostgreSQL', 'MySQL', 'SQLite'],
+    schedules,
     adapt: adaptToOban,
   };
 }
@@ -40,6 +50,7 @@ export const recipes: Recipes = {
       // Before 2.23.1, a leader that has lost its lease renews its successor's: oban-bg/oban#1488.
       requirements: { oban: '>= 2.23.1 and < 3.0.0' },
       notes: ['Replace `fn -> :the_work end` in the supervision tree with the function that the leader calls.'],
+      schedules: [...schedules, ['fn -> :the_work end', '`MyApp.Thing` runs the work every minute (`@interval`), on the leader.']],
       // Leader election needs no queue and no Lifeline, so an existing Oban configuration is left unchanged.
       adapt: (recipe, target) => adaptToOban(recipe, target, false),
     },

@@ -127,14 +127,8 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
     settingsOf(config, target).some(({ path, value }) => pattern.test(slice(maskLiterals(draft.read(path) ?? ''), value)));
   if (!has(/\bqueues:\s*\[[^\]]*\bdefault:|\bqueues:[\s\S]*\bdefault:\s*[\d[]/))
     addToOptionList(target, config, 'queues', defaultQueueEntry, 'the job never runs');
-  if (
-    !has(/Lifeline\b|\blifeline:/) &&
-    addToOptionList(target, config, 'plugins', lifelinePluginEntry, 'the job of a node that dies stays `executing`')
-  )
-    draft.note(
-      'code',
-      'Lifeline applies to all your Oban jobs: one that runs for more than 30 minutes is started again. Raise `rescue_after` if you have such jobs.',
-    );
+  if (!has(/Lifeline\b|\blifeline:/))
+    addToOptionList(target, config, 'plugins', lifelinePluginEntry, 'the job of a node that dies stays `executing`');
   if (job === undefined || has(new RegExp(`${write('MyApp.Thing').replaceAll('.', '\\.')}(?![\\w.])`))) return;
   const harm = 'it is never scheduled';
   if (has(/\bcrontab:/)) addToOptionList(target, config, 'crontab', job, harm);
@@ -144,13 +138,13 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
 
 /**
  * Adds an entry to the `key:` list in each non-test Oban setting, since a later list may replace an earlier one. Creates the list if there
- * is none. Returns whether a file was changed.
+ * is none.
  */
-function addToOptionList(target: InstallTarget, config: ObanInstance['config'], key: string, entry: string, harm: string): boolean {
+function addToOptionList(target: InstallTarget, config: ObanInstance['config'], key: string, entry: string, harm: string): void {
   const { draft } = target;
   const what = 'Extends the settings of Oban.';
   const byHand = (path: string) => draft.note('code', `Add \`${entry}\` to \`${key}:\` of Oban in ${path}, or ${harm}.`);
-  let [isSet, isChanged] = [false, false];
+  let isSet = false;
   // Edit in reverse order, so that the remaining offsets stay valid.
   for (const { path, options, value } of [...settingsOf(config, target)].reverse()) {
     const text = draft.read(path) ?? '';
@@ -162,14 +156,13 @@ function addToOptionList(target: InstallTarget, config: ObanInstance['config'], 
     const list = nested ? listAt(code, value.start + nested.index + nested[0].length) : own && asList(code, own);
     if (list) draft.edit(path, withItems(text, list, [entry]), what);
     else byHand(path);
-    isChanged ||= list !== undefined;
   }
   const [first] = settingsOf(config, target);
-  if (isSet || !first) return isChanged;
+  if (isSet || !first) return;
   const last = first.options.at(-1);
   if (!last) {
     byHand(first.path);
-    return false;
+    return;
   }
   const text = draft.read(first.path) ?? '';
   const startsLine = text.slice(0, last.start).endsWith(`\n${indentationAt(text, last.start)}`);
@@ -179,5 +172,4 @@ function addToOptionList(target: InstallTarget, config: ObanInstance['config'], 
     : first.options.map(({ start }) => ({ range: { start: text.slice(0, start).trimEnd().length, end: start }, newText: indentation }));
   const added = { range: { start: last.end, end: last.end }, newText: `,${indentation}${key}: [${entry}]` };
   draft.edit(first.path, applyEdits(text, [...broken, added]), what);
-  return true;
 }

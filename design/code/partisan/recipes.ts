@@ -17,8 +17,11 @@ function partisanRecipe(config: string, ...notes: readonly string[]): Recipe {
     needs: ['partisan'],
     connectsNodes: true,
     notes: [
-      'In production, set `NODE_IP` to the node’s IPv4 address and `CLUSTER_DNS` to a name that resolves to all of them, and open port 10200 between the nodes.',
-      ...notes,
+      {
+        kind: 'boot',
+        text: 'In production, set `NODE_IP` to the node’s IPv4 address and `CLUSTER_DNS` to a name that resolves to all of them, and open port 10200 between the nodes.',
+      },
+      ...notes.map((text) => ({ kind: 'boot' as const, text })),
     ],
   };
 }

@@ -6,7 +6,7 @@ import polling from './file.ex';
 
 export const recipes: Recipes = {
   other: {
-    ...withFiles(supervisedRecipe(polling, 'Polls the file, and serves reads from memory.', 'jason', 'req'), [
+    ...withFiles(supervisedRecipe(polling, 'Polls the file every minute, and serves reads from memory.', 'jason', 'req'), [
       'config/runtime.exs',
       pollingConfig,
       'The URL of the file.',

@@ -21,6 +21,7 @@ export const recipes: Recipes = {
     {
       ...postgresRecipe(lockedJob, jobMigration, 'Runs once per period, on the node that gets the lock.'),
       children: ['{MyApp.Thing, every: :timer.hours(1)}'],
+      schedules: [['every: :timer.hours(1)', 'The supervision tree runs `MyApp.Thing` every hour (`every:`), on one node.']],
     },
     jobDrill,
   ),

@@ -45,7 +45,7 @@ function redisRecipe(template: string, what: string, ...children: readonly strin
     ],
     needs: ['redix'],
     children: ['{Redix, Application.fetch_env!(:my_app, MyApp.Redix)}', ...children],
-    notes: [{ kind: 'deploy', text: 'Set `REDIS_URL` in production.' }],
+    notes: [{ kind: 'boot', text: 'Set `REDIS_URL` in production.', variable: 'REDIS_URL' }],
   };
 }
 

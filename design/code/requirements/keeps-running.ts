@@ -12,7 +12,7 @@ export function beforeSecondNode(subject: Subject): string | undefined {
   const { needs, platform } = subject;
   const before = 'Before a second node runs, even during a deploy,';
   if (needs.usesSqlite) return `${before} replace or replicate SQLite: nodes cannot share its file, and a file for each splits the data.`;
-  if (countOf(subject) > 1) return undefined;
+  if (countOf(subject) > 1 || (needs.hasSeveralNodes && !subject.node.container)) return undefined;
   const claim = platform === 'kubernetes' ? 'a `ReadWriteOnce` claim, ' : '';
   return `${before} check what relies on a single one: local files, ${claim}state in memory, work at boot, consumers and scheduled jobs.`;
 }

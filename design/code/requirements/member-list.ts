@@ -2,7 +2,7 @@ import { evaluating } from './commands';
 import { hasUnreadNetwork, hostnameLineOf, newServicesOf, stableNamesOf, variablesExample } from './examples';
 import { listsOtherNodes } from './listed-nodes';
 import type { Requirement, Subject } from './types';
-import { isIntroduced, isMissing, isSupplied } from './variables';
+import { isInNoFile, isIntroduced, isMissing, isSupplied } from './variables';
 
 const variable = 'CLUSTER_NODES';
 
@@ -33,7 +33,7 @@ export const memberList: Requirement = {
     const isUnread = hasUnreadNetwork(subject);
     const hostname = subject.node.identity.host !== 'fixed' && hostnameLineOf(subject);
     return {
-      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node. The names must match.`,
+      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node.`,
       reason: withoutList(subject),
       advice: isUnread
         ? 'Use the names that `node()` returns on them, which must outlast a deploy.'
@@ -48,7 +48,7 @@ export const memberList: Requirement = {
     const { node, needs, peers } = subject;
     const { container: place, identity } = node;
     const list = needs.listed ?? node.listed;
-    if (!needs.listed && isMissing(subject, variable))
+    if (!needs.listed && (needs.requiresList ? isInNoFile : isMissing)(subject, variable))
       return {
         place,
         reason: withoutList(subject),

@@ -21,7 +21,7 @@ export function needsOf(
   plan: Plan | undefined,
   project: ProjectFacts,
   { platform = project.deployment?.platform }: Answers,
-  { configuration, files }: Pick<GeneratedCode, 'configuration' | 'files'>,
+  { configuration, files, manual }: Pick<GeneratedCode, 'configuration' | 'files' | 'manual'>,
 ): DeploymentNeeds {
   const { app, module } = namesOf(project);
   const [node] = nodesOn(platform, project);
@@ -58,6 +58,8 @@ export function needsOf(
       : undefined,
     ownPaths: [...after].flatMap(([one, text]) => (isUnedited(text) ? one : [])),
     ownsDiscovery: plan ? !plan.cluster.kept && !plan.unsuitable : false,
+    writesDiscovery: plan !== undefined && !plan.cluster.kept && !manual,
+    hasSeveralNodes: (project.deployment?.nodeCount?.count ?? 0) > 1,
   };
 }
 

@@ -28,6 +28,9 @@ const unrelated =
 /** Doctor's remarks whose remedy is another name. */
 const renaming = /^(?:short-names|host-differs|same-node-name|not-distributed)$/;
 
+/** The action for a remark of doctor's, whose text says what to correct. */
+export const correctIt = 'Correct that, so that the nodes connect.';
+
 const meanings = {
   query: 'a DNS name that lists all nodes',
   hosts: 'the names of all nodes',
@@ -69,7 +72,7 @@ export const nodesConnect: Requirement = {
     if (fault) {
       const service = remarks.find((one) => one !== fault && one.id === 'service-not-found');
       const examples = [fault, service].flatMap((one) => (one ? examplesFor(one, main, subject) : []));
-      const action = isNew && lack && !lack.cause ? lack.action : 'Correct that, so that the nodes connect.';
+      const action = isNew && lack && !lack.cause ? lack.action : correctIt;
       const advice = service?.text ?? (renaming.test(fault.id) && hasUnreadDiscovery(subject) && withUnreadDiscovery);
       return { place: fault.place, reason: fault.text, action, advice, examples };
     }
@@ -149,9 +152,8 @@ function lackOf(
         ]
       : []),
     ...(isUnnamed && needsLongNames ? ['`RELEASE_DISTRIBUTION` to `name`'] : []),
-    ...(lacksIpv6 ? ['distribution to IPv6'] : []),
   ];
-  if (missing.length === 0) return undefined;
+  if (missing.length === 0 && !lacksIpv6) return undefined;
   // A Compose service's name lists only its own containers.
   const alias = platform === 'compose' && peers.length > 1 && unset.some(([, option]) => option === 'query') && 'nodes';
   const { name, pod } = node.container ?? {};
@@ -179,7 +181,7 @@ function lackOf(
   ];
   const isImplied = isShown && unset.length > 0 && examples.length === 0;
   return {
-    action: `Set ${joinWithAnd(missing)}.`,
+    action: [missing.length > 0 && `Set ${joinWithAnd(missing)}.`, lacksIpv6 && 'Run distribution over IPv6.'].filter(Boolean).join(' '),
     reason: 'Otherwise this discovery connects no nodes.',
     advice: !isShown && unset.some(([, option]) => option === 'hosts') && newServicesOf(subject),
     examples,

@@ -3,7 +3,7 @@ import { block, directoryFor, diskOwner, lines, recreating, volumeClaim } from '
 import { onNode } from './commands';
 import { inManifest, inService, podTemplate, variableLines } from './examples';
 import type { Guide, Requirement, Subject } from './types';
-import { isMissing } from './variables';
+import { isInNoFile } from './variables';
 
 const isBelow = (directory: string, volume: string): boolean =>
   !directory.includes('..') && `${directory}/`.startsWith(volume.replace(/\/?$/, '/'));
@@ -32,7 +32,7 @@ export const ownDisk: Requirement = {
   fault(subject) {
     const { container: place, directories } = subject.node;
     const open = openDisksOf(subject);
-    const unset = open.filter((disk) => isMissing(subject, disk));
+    const unset = open.filter((disk) => isInNoFile(subject, disk));
     if (unset.length > 0) return { place, need: 'boot', reason: `The release does not boot without ${namesOf(unset)}.` };
     if (!place || place.hasUnknownVolumes || place.isOpen) return undefined;
     if (place.volumes.length === 0) return { place, reason: 'The node has no volume of its own, so its data may not outlive a deploy.' };
@@ -57,14 +57,10 @@ function remedyFor(subject: Subject, disks: readonly string[]): Pick<Guide, 'adv
   }
   if (platform === 'kubernetes') {
     const mount = block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
-    return remedy(
-      pod?.kind === 'StatefulSet' ? recreating('the claims') : 'Only a StatefulSet has claim templates.',
-      block(
-        'spec',
-        podTemplate(subject, lines(variables, mount), `${diskOwner.trimEnd()} # Keep your own, if the pod has one.`),
-        volumeClaim('member-data'),
-      ),
-    );
+    const owner = `${diskOwner.trimEnd()} # Keep your own, if the pod has one.`;
+    const claims = block('spec', podTemplate(subject, lines(variables, mount), owner), volumeClaim('member-data'));
+    if (pod?.kind === 'StatefulSet') return remedy(recreating('the claims'), claims);
+    return remedy('Only a StatefulSet has claim templates.', `kind: StatefulSet\n${claims}`);
   }
   if (platform === 'fly')
     return remedy(

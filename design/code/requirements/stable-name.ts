@@ -22,6 +22,9 @@ const ownService: Partial<Record<NonNullable<Subject['platform']>, string>> = {
   ecs: ': run it as a service of its own, and use that service’s DNS name in Cloud Map',
 };
 
+/** A topology that this change writes dials stable names already. */
+const discoveryAdviceFor = ({ needs }: Subject): string | false => !needs.writesDiscovery && withDiscovery;
+
 function presentNameOf({ node: { name } }: Subject): string {
   const how = name?.host === 'address' ? 'after its IP address' : 'now';
   return name ? ` ${backtickedName(`${name.path}:${name.line}`)} names it ${how}.` : '';
@@ -33,7 +36,7 @@ export const stableName: Requirement = {
   guide: (subject) => ({
     action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.${presentNameOf(subject)}${hasUnreadDiscovery(subject) ? ` ${withUnreadDiscovery}` : ''}`,
     reason: `If the name changes, ${consequence}.`,
-    advice: subject.node.name && !hasUnreadDiscovery(subject) && withDiscovery,
+    advice: subject.node.name && !hasUnreadDiscovery(subject) && discoveryAdviceFor(subject),
     check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
     // Discovery may dial the present name.
     examples: subject.node.name ? [] : nameExamples(subject, 'stable'),
@@ -46,18 +49,24 @@ export const stableName: Requirement = {
     if (container?.pod && container.pod.kind !== 'StatefulSet' && host !== 'fixed') {
       const { kind, fields } = container.pod;
       const scaler = container.autoscalerPlace;
+      const discovery = hasUnreadDiscovery(subject)
+        ? withUnreadDiscovery
+        : discoveryAdviceFor(subject) && `${withDiscovery} \`Kubernetes.DNSSRV\` does.`;
       // Discovery by the pods' names asks in their namespace.
       const namespace = !fields['metadata.namespace'] && podTemplate(subject, variableLines(subject, { POD_NAMESPACE: namespaceField }));
       return {
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
         action: 'Run the members in a StatefulSet, which has no `strategy`, and name each node after its pod.',
-        advice: `${hasUnreadDiscovery(subject) ? withUnreadDiscovery : `${withDiscovery} \`Kubernetes.DNSSRV\` does.`} ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Keep the ${kind} in the files until the StatefulSet runs: Flux, Argo CD and Helm can delete it as soon as it is gone from them. Then remove it, and delete it.`,
+        advice: `${discovery ? `${discovery} ` : ''}${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Keep the ${kind} in the files until the StatefulSet runs: Flux, Argo CD and Helm can delete it as soon as it is gone from them. Then remove it, and delete it.`,
         examples: [
-          inManifest(
-            subject,
-            `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', `serviceName: ${headlessServiceOf(subject)}`, parallelPolicy, namespace)}`,
-          ),
+          {
+            isNewWorkload: true,
+            ...inManifest(
+              subject,
+              `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', `serviceName: ${headlessServiceOf(subject)}`, parallelPolicy, namespace)}`,
+            ),
+          },
           ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),
           ...examples,
         ],

@@ -46,12 +46,18 @@ export interface DeploymentNeeds {
   readonly ownPaths: readonly string[];
   /** Whether the topology for production is the wizard's. */
   readonly ownsDiscovery: boolean;
+  /** Whether this change writes one, also in place of `DNSCluster`. */
+  readonly writesDiscovery?: boolean;
+  /** Whether the files gave several nodes before this change. */
+  readonly hasSeveralNodes?: boolean;
 }
 
 export interface Example {
   /** Absent for the environment of a node, wherever that is set. */
   readonly path?: string | undefined;
   readonly text: string;
+  /** Set if it adds the workload that the other examples then edit. */
+  readonly isNewWorkload?: true;
 }
 
 /** How to meet a requirement, whatever the files show. All texts are sentences with code in backticks. */

@@ -1,8 +1,17 @@
+import type { OptionOverrides } from '../option';
 import { kindFrom } from '../option-page';
 import { deltaCrdt } from '../options/delta-crdt';
 import { signedCookie } from '../options/signed-cookie';
 import { cookieScopePenalty, soleCopyCacheOverrides } from '../variants';
 import page from './cart.md';
+
+/** No option serves an offline client by itself. */
+const withClientQueue: OptionOverrides = ({ offline }) =>
+  offline && {
+    takesQueue: true,
+    unwritten:
+      'Write the client’s queue: an offline client keeps its changes, and sends them later, in order. Send quantities, not increments.',
+  };
 
 export const cart = kindFrom(page, {
   detail: 'A set of things that one person changes, perhaps on several devices.',
@@ -12,7 +21,7 @@ export const cart = kindFrom(page, {
   normal: { runs: ['postgres'], offline: false, shared: true, nodes: 3, writesPerSecond: 100 },
   implied: ({ anonymous }) => (anonymous ? { shared: false } : {}),
   fits: {
-    postgres: [10, 'Every node and device sees the same rows, and they survive a deploy.'],
+    postgres: [10, 'Every node and device sees the same rows, and they survive a deploy.', withClientQueue],
     'delta-crdt': [
       9,
       'Both sides of a partition accept changes, and the merge keeps items from either side.',
@@ -20,10 +29,9 @@ export const cart = kindFrom(page, {
         steps: [
           deltaCrdt.steps[0],
           'Set quantities with {the generated|your} `put/3`, and call `clear/1` at checkout. Carts unchanged for seven days expire.',
-          'Put `ready?/0` into the readiness probe, and deploy one node at a time.',
+          'Put `ready?/0` into the readiness probe, and deploy one node at a time.{setup}',
         ],
         watch: [
-          'It holds 20,000 items over all carts on up to 5 nodes, or 4,000 on up to 20. For more, choose a database or Redis.',
           'Both sides of a partition can check out one cart: give the order an idempotency key.',
           'Only nodes merge carts: an offline client must keep its changes and send them later.',
           ...deltaCrdt.watch.slice(0, 1),
@@ -40,8 +48,8 @@ export const cart = kindFrom(page, {
           }),
       }),
     ],
-    'key-value': [9, 'One record per cart, which every node and device sees.'],
-    redis: [9, 'Every node and device sees the same cart, but a failover can lose the last change.'],
+    'key-value': [9, 'One record per cart, which every node and device sees.', withClientQueue],
+    redis: [9, 'Every node and device sees the same cart, but a failover can lose the last change.', withClientQueue],
     'signed-cookie': [
       8,
       'Nothing to run, and it survives every deploy. Each browser has its own cart.',

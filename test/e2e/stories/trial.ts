@@ -40,6 +40,7 @@ step('the test is offered once the files exist, asks for consent, and says that 
   const frame = await workbench.page.locator('iframe.webview').last().boundingBox();
   await workbench.picture('trial-preview');
   assert.ok(firstLine && frame && firstLine.y + firstLine.height < frame.y + frame.height, 'The code starts on the first screen.');
+  await workbench.preview.getByText('Everything, if all nodes stop').waitFor();
   await workbench.preview.getByText('Replace one node at a time').waitFor();
   for (const name of ['After you apply', 'More for the deploy']) await workbench.preview.getByRole('heading', { name }).click();
   await workbench.preview.locator('ol li', { hasText: 'Start a Local Cluster' }).waitFor();

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeForDecision } from '../../../../design/code/code';
-import { recipeLimitationOf } from '../../../../design/code/limits';
+import { recipeLimitationOf } from '../../../../design/decide/code-limits';
 import { decide } from '../../../../design/decide/decide';
 import type { KindId, OptionId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
@@ -385,8 +385,8 @@ test('above its measured rate Raft stays the design, and its code is written onl
     ['state', 'raft-groups', 200, 2_000, 50_000],
   ] as const) {
     const warning = (load: Situation) =>
-      codeForDecision(decide({ ...stock, kind, option, nodes, ...load }), project).notes.find(({ text }) => /does not fit/.test(text))?.text ??
-      '';
+      codeForDecision(decide({ ...stock, kind, option, nodes, ...load }), project).notes.find(({ text }) => /does not fit/.test(text))
+        ?.text ?? '';
     const what = `${kind} ${option} ${nodes}`;
     assert.equal(warning({ writesPerSecond: most }), '', what);
     assert.match(warning({ writesPerSecond: most + 1 }), /If the peak is short, answer `sustainedWrites`/, what);

@@ -128,7 +128,7 @@ test("generated code uses the project's own repo name, migrations folder and Pub
   );
   assert.match(migrationsOf(code)[0] ?? '', /^priv\/db\/migrations\//);
   assert.match(text('lib/shop/mail.ex'), /Shop\.DB[\s\S]*Shop\.Bus/);
-  assert.deepEqual([code.children, code.dependencies], [[], []]);
+  assert.doesNotMatch(JSON.stringify([code.children, code.dependencies]), /Repo|Shop\.DB|PubSub|ecto|pubsub/);
 });
 
 test('Oban is added with its queue, and with manual testing mode in tests', async () => {
@@ -297,7 +297,7 @@ test('existing use of FunWithFlags prevents a new migration and config', async (
     { 'priv/repo/migrations/1_toggles.exs': 'create table(:fun_with_flags_toggles)' },
   ] as readonly Files[]) {
     const { code, notes } = await generate({ ...phoenix, ...sign }, 'fun-with-flags', 'configuration');
-    assert.deepEqual([migrationsOf(code), code.configuration], [[], []]);
+    assert.deepEqual([migrationsOf(code), code.configuration.filter(({ text }) => text.includes(':fun_with_flags'))], [[], []]);
     assert.match(notes, /names FunWithFlags already/);
   }
 });
@@ -312,7 +312,7 @@ test('an existing config key is kept with a note; comments and similar keys do n
 
 test('without Phoenix, the PubSub and repo that the code needs are generated too', async () => {
   const cache = await generate(bareMixProject, 'pubsub-cache', 'cache');
-  assert.match(cache.text(application), /\{Phoenix\.PubSub, name: Shop\.PubSub\},\n {6}Shop\.Mail\n/);
+  assert.match(cache.text(application), /\{Phoenix\.PubSub, name: Shop\.PubSub\},\n {6}\{Cluster\.Supervisor,\n.*\n {6}Shop\.Mail\n/);
   const { text } = await generate(bareMixProject, 'oban', 'job');
   assert.match(text('lib/shop/repo.ex'), /use Ecto\.Repo, otp_app: :shop/);
   assert.match(text(application), /Shop\.Repo,\n {6}\{Oban/);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { codeForDecision } from '../../../../design/code/code';
+import { childrenToStartText, codeForDecision } from '../../../../design/code/code';
 import { bestRecommendationFor, decide, useCaseOf } from '../../../../design/decide/decide';
 import type { KindId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
@@ -9,7 +9,6 @@ import { situationFromProject } from '../../../../design/decide/project';
 import { type QuestionId, questions } from '../../../../design/decide/questions';
 import type { Decision, Situation } from '../../../../design/decide/types';
 import { answerMarkdown } from '../../../../design/show/answer';
-import { shownCode } from '../../../../design/show/code';
 import { reportOf } from '../../../../design/show/report';
 
 const scoreOf = ({ recommended, others }: Decision, option: string): number | undefined =>
@@ -44,8 +43,9 @@ test('inventory on five nodes without a database gets Raft with a quorum of thre
 });
 
 const fitsWell = ({ recommended }: Decision): boolean => (recommended?.score ?? 0) >= 5;
+const isWithheld = (decision: Decision): boolean => Boolean(codeForDecision(decision, { dependencies: [], files: new Map() }).withheld);
 
-test('each question has an answer that changes the recommendation, its steps, or whether it fits well', () => {
+test('each question has an answer that changes the recommendation, its steps, or whether it or its code fits', () => {
   for (const before of reachableDecisions) {
     const { situation, recommended, next } = before;
     assert.ok(recommended && (before.nothingFits || !recommended.ruledOut), JSON.stringify(situation));
@@ -61,7 +61,8 @@ test('each question has an answer that changes the recommendation, its steps, or
           decision &&
           (decision.recommended?.option !== recommended.option ||
             String(decision.recommended.steps) !== String(recommended.steps) ||
-            fitsWell(decision) !== fitsWell(before)),
+            fitsWell(decision) !== fitsWell(before) ||
+            isWithheld(decision) !== isWithheld(before)),
       ),
       `${next.id} after ${JSON.stringify(situation)}`,
     );
@@ -463,19 +464,15 @@ test('the recommendation for events does not mention chat rooms', () => {
 
 const reportFor = (decision: Decision) => reportOf(decision, { dependencies: [], files: new Map() });
 
-test('every answer is at most 500 words, and shows a function if its code has one', () => {
-  for (const decision of reachableDecisions) {
-    const report = reportFor(decision);
-    const [screen, code] = [answerMarkdown(report), shownCode(report.code)];
-    assert.ok(screen.split(/\s+/).length <= 500, JSON.stringify(decision.situation));
-    if (code && 'text' in code && /^ {2}def /m.test(code.text)) assert.match(screen, /^ {2}def (?!start_link)/m);
-  }
+test('every answer is at most 500 words', () => {
+  for (const decision of reachableDecisions)
+    assert.ok(answerMarkdown(reportFor(decision)).split(/\s+/).length <= 500, JSON.stringify(decision.situation));
 });
 
-test('the answer lists the processes that must be started', () => {
+test('the code lists the processes that must be started', () => {
   for (const answers of [{}, { survives: true }, { survives: true, runs: ['redis'] }]) {
-    const report = reportFor(decide({ kind: 'entity', lives: 'always', ...answers }));
-    assert.match(answerMarkdown(report), /must start .*Registry.*DynamicSupervisor.*Keeper/);
+    const { code } = reportFor(decide({ kind: 'entity', lives: 'always', ...answers }));
+    assert.match(childrenToStartText(code) ?? '', /must start .*Registry.*DynamicSupervisor.*Keeper/);
   }
 });
 

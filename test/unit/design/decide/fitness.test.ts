@@ -77,7 +77,8 @@ function brokenRequirements(
     'one winner':
       (kind === 'inventory' || kind === 'money' || (isExclusive && answers.twice === 'damage')) && cap !== 'CP' && option !== 'every-node',
     coordination: option === 'every-node' && (isLock || !answers.alone),
-    'offline writes': answers.offline && cap === 'CP' && sides?.minority.writes === 'fail',
+    // A cart's client can queue its changes.
+    'offline writes': answers.offline && kind !== 'cart' && cap === 'CP' && sides?.minority.writes === 'fail',
     'no service': answers.runs?.includes('embedded') && service !== undefined && !['the source', 'the file’s host'].includes(service),
     'no disks': answers.disks === false && among('ra', 'khepri', 'mnesia', 'raft-groups', 'followers'),
     durability: answers.survives && among('local-cache', 'pubsub', 'presence', 'syn', 'counters-per-node', 'share-per-node'),
@@ -317,6 +318,6 @@ test('a CRDT holds fewer entries on more nodes, and the default cart states both
     assert.deepEqual([isCrdt(most), isCrdt(most + 1)], [true, false], `${nodes} nodes`);
   }
   const summary = answerMarkdown(reportOf(decide(cart), project));
-  assert.match(summary, /20,000 items over all carts on up to 5 nodes, or 4,000 on up to 20\. For more, choose a database or Redis/);
+  assert.match(summary, /20 nodes, 20,000 entries in all \(4,000 above 5 nodes\)/);
   assert.doesNotMatch(summary, /needless/);
 });

@@ -28,7 +28,7 @@ test('every option of every kind has a guarantee, pros, cons, a complete plan, a
     const where = JSON.stringify(decision.situation);
     assert.equal(evaluation.option, decision.situation.option, where);
     const { pros, cons } = evaluation.options.find(({ option }) => option === selected.option)!;
-    for (const [name, list] of Object.entries({ pros, cons, failures: evaluation.failures, ...evaluation.plan }))
+    for (const [name, list] of Object.entries({ pros, cons, failures: evaluation.failures, losses: evaluation.losses, ...evaluation.plan }))
       assert.ok(list.length > 0, `${where}: ${name}`);
     const { scope, partitionCost, latency } = selected.guarantee;
     for (const text of [scope, partitionCost, latency, evaluation.quorum.text]) assert.match(text, /\w/, where);

@@ -1,7 +1,11 @@
-/** Pairs of a kind and an option whose general recipe is only a starting point, or would do harm. */
+/** The limits of generated code: the load that it holds, and the uses for which it is only a starting point, or would do harm. */
 
-import type { KindId, OptionId } from '../decide/ids';
-import { type Answers, amountOf, thousandsFormat } from '../decide/questions';
+import { fullMeshLimit } from '../../core/libraries/erlang';
+import { joinWithAnd } from '../../core/text/words';
+import type { UseCase } from './assessment';
+import type { KindId, OptionId } from './ids';
+import type { Option } from './option';
+import { type Answers, amountOf, type NumericQuestionId, thousandsFormat } from './questions';
 
 /**
  * - `note`: the work that the generated code leaves to the user.
@@ -199,13 +203,37 @@ function raftFactorOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): n
   return kind === 'lock' ? 1 / 2 : 1;
 }
 
-/** Says that the generated code does not fit the load, although its design may. `recipe` is the key of the option's recipe. */
-export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answers, recipe: string = kind): string | undefined {
+/** The changes a second that the generated Raft code holds. `recipe` is the key of the option's recipe. */
+function raftLimitsOf(kind: KindId, option: OptionId, answers: Answers, recipe: string) {
   const factor = raftFactorOf(kind, option, answers);
   if (factor === undefined) return undefined;
-  const { writesPerSecond = 0, sustainedWrites } = answers;
   const isBounded = option === 'ra' && recipe === 'inventory';
-  const [lasting, peak] = [factor * (isBounded ? raftRates.bounded : raftRates.remembered), factor * raftRates.peak];
+  return { isBounded, lasting: factor * (isBounded ? raftRates.bounded : raftRates.remembered), peak: factor * raftRates.peak };
+}
+
+/** States the load up to which an option's code holds. Those of Raft and the CRDT were measured; the others are estimates. */
+export function limitTextOf({ kind, answers }: UseCase, id: OptionId, option: Option): string | undefined {
+  const { most = {}, mostAbove, recipe = kind, connected } = option;
+  const raft = raftLimitsOf(kind, id, answers, recipe);
+  const orders = raft?.isBounded ? ` An order is two changes. At most ${raftRates.remembered} may be deliveries.` : '';
+  if (raft) return `${amountOf('writesPerSecond', raft.lasting)}, or ${thousandsFormat.format(raft.peak)} in a short peak.${orders}`;
+  // A leader's lease takes the same few commands at any load.
+  if (id === 'ra') return undefined;
+  const amounts = (Object.keys(most) as NumericQuestionId[]).map((question) => {
+    const [limit = 0] = most[question] ?? [];
+    const [lower = limit] = mostAbove?.[1][question] ?? [];
+    const amount = amountOf(question, question === 'nodes' && connected === 'trusted' ? Math.min(limit, fullMeshLimit) : limit);
+    return lower < limit ? `${amount} in all (${thousandsFormat.format(lower)} above ${mostAbove?.[0]} nodes)` : amount;
+  });
+  return amounts.length > 0 ? `${id === 'delta-crdt' ? 'About' : 'Estimated at'} ${joinWithAnd(amounts)}.` : undefined;
+}
+
+/** Says that the generated code does not fit the load, although its design may. */
+export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answers, recipe: string = kind): string | undefined {
+  const limits = raftLimitsOf(kind, option, answers, recipe);
+  if (!limits) return undefined;
+  const { isBounded, lasting, peak } = limits;
+  const { writesPerSecond = 0, sustainedWrites } = answers;
   const misfit = (rate: number) => `The generated code does not fit ${amountOf('writesPerSecond', rate)}`;
   if (writesPerSecond > peak)
     return `${misfit(writesPerSecond)}: it holds ${thousandsFormat.format(lasting)}, or ${thousandsFormat.format(peak)} in a short peak. Beyond that, measure it on your own machines.`;

@@ -1,0 +1,61 @@
+/** What a user must know of a design before relying on its code. The terminal, the page, the preview and assistants all show these. */
+import { bullets, proseMarkdown } from '../../core/text/markdown';
+import { isSetup } from '../decide/code-marks';
+import { subjectOf } from '../evaluate/evaluate';
+import type { Report } from './report';
+
+/** The items are sentences with code in backticks. */
+export interface WarningGroup {
+  readonly title: string;
+  readonly items: readonly string[];
+  /** Set if a page may fold it, so that the losses, the limit and the assumptions stay in sight. */
+  readonly canWait?: true;
+}
+
+export const warningsTitle = 'What you give up';
+export const leftToYouTitle = 'Left to you';
+
+/** Leaves out the steps that the code carries out, or that the list “Before you deploy” has. */
+export function warningsOf(report: Report): readonly WarningGroup[] {
+  const { decision, selected, code, evaluation, inferences } = report;
+  const { losses, limit } = evaluation;
+  const { steps } = subjectOf(decision, code).option;
+  const open = code.files.length > 0 ? selected.steps.filter((_, index) => !isSetup(steps[index] ?? '')) : [];
+  const groups: readonly WarningGroup[] = [
+    { title: 'What can be lost', items: losses },
+    { title: 'Limit', items: limit ? [limit] : [] },
+    { title: 'Assumed', items: [...inferences, assumptionsText(report)].filter(Boolean) },
+    { title: 'What goes wrong', items: selected.watch.filter((text) => !losses.includes(text)), canWait: true },
+    { title: leftToYouTitle, items: open, canWait: true },
+  ];
+  return groups.filter(({ items }) => items.length > 0);
+}
+
+/** States every assumption, the weightiest first. The first `explained` also say what another answer changes. */
+export function assumptionsText({ decision }: Report, explained = 1): string {
+  return decision.assumed.map(({ text, otherwise }, index) => (index < explained ? `${text} ${otherwise}` : text)).join(' ');
+}
+
+/** Names the recommendation, if the user has picked another option. */
+export function recommendedInstead({ decision: { chosen, recommended, nothingFits } }: Report): string | undefined {
+  if (!chosen || !recommended || nothingFits) return undefined;
+  return `${recommended.name}, ${recommended.score} of 10 against ${chosen.score}. ${recommended.why}`;
+}
+
+/** Adds what the page and the terminal show beside the decision, for a place that has only the code. */
+export function standaloneWarningsOf(report: Report): readonly WarningGroup[] {
+  const instead = recommendedInstead(report);
+  return [
+    ...(instead ? [{ title: 'Recommended instead', items: [instead] }] : []),
+    { title: 'Cost in a partition', items: [report.selected.guarantee.partitionCost], canWait: true },
+    ...warningsOf(report),
+  ];
+}
+
+export function warningLines(groups: readonly WarningGroup[]): readonly string[] {
+  return groups.flatMap(({ title, items }) =>
+    items.length === 1
+      ? [`**${title}**: ${proseMarkdown(items.join(''))}`, '']
+      : [`**${title}**`, '', ...bullets(items.map(proseMarkdown))],
+  );
+}
