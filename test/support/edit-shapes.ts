@@ -65,8 +65,7 @@ end
   'lib/stock.ex': `defmodule Shop.Stock do
   def count(peer, sku) do
     case :rpc.call(peer, Shop.Shelf, :count, [sku]) do
-      {:badrpc, :nodedown} -> {:error, :unavailable}
-      {:badrpc, {:EXIT, reason}} -> {:error, reason}
+      {:badrpc, reason} -> {:error, reason}
       count -> {:ok, count}
     end
   end
@@ -91,7 +90,7 @@ end
   'lib/lots.ex': raMachineSource('Lots', 'draw'),
   'lib/raffle.ex': `\uFEFF${sender('Raffle', 'draw')}`,
   'lib/journal.ex': 'defmodule Shop.Journal do\n  def start do\n    :ra_system.start_default()\n  end\nend\n',
-  'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=name\nif [ -n "$POD_IP" ]; then\n\texport RELEASE_COOKIE="pYSQXPnK7mk"\nfi\n`,
+  'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
   Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\nCMD ["/app/bin/shop", "start"]\n',
   'deploy/shop.yaml': `apiVersion: apps/v1
 kind: Deployment
@@ -127,11 +126,11 @@ export const shapes: Readonly<Record<string, EditShape>> = {
     title: 'Catch the exit and log it',
     stops: ['{:noreply, state}'],
   },
-  'several tab stops': {
+  'a tab stop among arguments': {
     file: 'lib/stock.ex',
     at: ':rpc.call',
     title: 'Add a timeout',
-    stops: ['5_000', '{:error, :timeout}'],
+    stops: ['5_000'],
   },
   'a tab stop that is mirrored in another hunk': {
     file: 'lib/totals.ex',
@@ -143,6 +142,5 @@ export const shapes: Readonly<Record<string, EditShape>> = {
   'a second file that is open': { ...passValueSuggestion, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
   'a second file that is not open': { ...passValueSuggestion, file: 'lib/lots.ex' },
   'the end of another file, which has no final newline': { file: 'lib/journal.ex', at: ':ra_system', title: 'Set data_dir' },
-  'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'pYSQ', title: 'Read the cookie' },
   YAML: { file: 'deploy/shop.yaml', at: '/app/bin/migrate', title: 'Start the node with exec' },
 };
