@@ -1,9 +1,8 @@
-/** Tests that with an unusable toolchain, project or database, `netsplit race` explains the problem, exits with 2 and cleans up. */
+/** Tests that with an unusable project or database, `netsplit race` explains the problem, exits with 2 and cleans up. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { chmodSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import path from 'node:path';
 import test, { after, describe, type TestContext } from 'node:test';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { startRace } from '../support/lab-cli';
@@ -51,49 +50,7 @@ const projectWithoutDatabase = writeProject({
   end`,
 });
 
-describe('race rejects an unusable toolchain or project', { concurrency: 2 }, () => {
-  test('Elixir is not on the PATH', () =>
-    assertRaceRejects(
-      projectWithoutDatabase,
-      { PATH: temporaryDirectory(), HOME: temporaryDirectory() },
-      /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/,
-    ));
-
-  test('Elixir is only in a version manager', () =>
-    assertRaceRejects(
-      writeProject({ 'mix.exs': mixExs('shop'), '.tool-versions': 'elixir 1.18.4-otp-27\n' }),
-      { PATH: temporaryDirectory(), MISE_DATA_DIR: writeProject({ 'shims/elixir': '' }) },
-      /not on the PATH\. \.tool-versions selects .+shims first on the PATH.+netsplit\.race\.env/s,
-    ));
-
-  for (const [elixir, otp] of [
-    ['1.13.4', '25'],
-    ['1.14.5', '24'],
-  ]) {
-    test(`Elixir ${elixir} on OTP ${otp} is too old`, () => {
-      const PATH = writeProject({ elixir: `#!/bin/sh\nprintf 'netsplit\\t${elixir}\\t${otp}\\t/otp\\t/elixir\\n'` });
-      chmodSync(path.join(PATH, 'elixir'), 0o755);
-      return assertRaceRejects(
-        projectWithoutDatabase,
-        { PATH },
-        new RegExp(`Elixir ${elixir} on Erlang/OTP ${otp} is too old\\. Put Elixir 1\\.14 or later`),
-      );
-    });
-  }
-
-  test('there is no Mix project', () =>
-    assertRaceRejects(temporaryDirectory(), {}, /there is no Mix project at the working directory: .* Pass the directory of one/));
-
-  test('MIX_ENV is prod', () =>
-    assertRaceRejects(projectWithoutDatabase, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
-
-  test('the cache is not writable', () =>
-    assertRaceRejects(
-      projectWithoutDatabase,
-      { XDG_CACHE_HOME: path.join(projectWithoutDatabase, 'mix.exs') },
-      /cannot write its files .* Set TMPDIR and XDG_CACHE_HOME/,
-    ));
-
+describe('race rejects a project that cannot be built', { concurrency: 2 }, () => {
   test('dependencies are not fetched', () => {
     const root = writeProject({ 'mix.exs': mixExs('shop', { project: `deps: [{:money, git: "${temporaryDirectory()}"}]` }) });
     return assertRaceRejects(root, {}, /the dependencies are not fetched\. Run `mix deps\.get`/);

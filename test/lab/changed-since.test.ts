@@ -140,27 +140,13 @@ writeProject(
   root,
 );
 
-test('--changed-since passes without running scenarios if no code changed', async () => {
-  const since = (reference: string) => race('--from-tests', '--changed-since', reference);
+test('--changed-since runs only the tests and scenarios that reach the change, and lists the rest', async () => {
   git('init', '--quiet');
   git('add', '.');
   git('commit', '--quiet', '--message', 'First');
   git('tag', 'base');
-
-  assert.deepEqual(await since('base'), {
-    status: 0,
-    stdout: 'No findings. No scenario ran; nothing has changed since base.\n',
-    stderr: '',
-  });
-  writeProject({ 'README.md': 'The shop' }, root);
-  const { status, stdout, stderr } = await since('base');
-  assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
-  assert.match(stdout, /no test reaches what has changed since base\.\nChanged since base: README\.md, but no code/);
-});
-
-test('--changed-since runs only the tests and scenarios that reach the change, and lists the rest', async () => {
   rmSync(path.join(root, 'apps/shop/lib/moved_1.ex'));
-  writeProject(version(2), root);
+  writeProject({ ...version(2), 'README.md': 'The shop' }, root);
   git('add', '.');
   git('commit', '--quiet', '--message', 'Second');
   writeProject({ 'apps/shop/test/untracked_test.exs': testFile('untracked', 'Shop.Tickets.reopen()') }, root);

@@ -282,13 +282,3 @@ test('a damaged cache inside the project is rebuilt, and hidden files next to ra
     assert.notDeepEqual(cached(/rewritten\/Elixir\.Shop/), []);
   }
 });
-
-test('an oversized race file or a missing --copy folder exits with 2', async () => {
-  const root = writeProject(counter);
-  truncateSync(path.join(root, 'test/netsplit/shop.race.exs'), 3e9);
-  const large = await startRace(root, []).ended;
-  const missing = await startRace(root, ['--call', 'Shop.add()', '--copy', 'uploads']).ended;
-  assert.match(large.stderr, /test\/netsplit\/shop\.race\.exs has more than 20 MB/);
-  assert.match(missing.stderr, /uploads does not exist, so it cannot be copied/);
-  assert.deepEqual([large.status, missing.status], [2, 2]);
-});

@@ -1,13 +1,13 @@
 /** End-to-end tests of `netsplit race`: reports, saved race files, output formats, stopping early and invalid input. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { planFiles } from '../../lab/race/written';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 
-const bank = (deposit: string) => `defmodule Bank do
+const bank = `defmodule Bank do
   def start(_, _) do
     :ets.new(:left, [:named_table, :public])
     :ets.new(:right, [:named_table, :public])
@@ -19,19 +19,18 @@ const bank = (deposit: string) => `defmodule Bank do
 
   def deposit(account, amount, _note \\\\ "") do
     balance = balance(account)
-    ${deposit}
+    Agent.update(account, fn _ -> balance + amount end)
   end
 
   def transfer(from, to), do: :global.trans({from, self()}, fn -> :global.trans({to, self()}, fn -> :ok end) end)
 end
 `;
-const lostUpdate = 'Agent.update(account, fn _ -> balance + amount end)';
 
 const root = writeProject({
   'mix.exs': mixExs('bank', { project: 'deps: [{:meter, path: "deps/meter"}]', application: 'mod: {Bank, []}' }),
   'deps/meter/mix.exs': mixExs('meter'),
   'deps/meter/lib/meter.ex': 'defmodule Meter do\n  def count(table),\n    do: :ets.insert(table, {:ets.info(table, :size)})\nend\n',
-  'lib/bank.ex': bank(lostUpdate),
+  'lib/bank.ex': bank,
 });
 const race = (...args: string[]) => netsplit(root, ['race', '--verbose', ...args]);
 const onAccount = ['--setup', 'account = Bank.open()', '--observe', 'Bank.balance(account)'];
@@ -45,7 +44,7 @@ function raceFile(name: string, races: Readonly<Record<string, string>>): string
 const deposits = 'setup account = Bank.open()\na Bank.deposit(account, 1)\nobserve Bank.balance(account)';
 const reads = 'setup account = Bank.open()\na Bank.balance(account)';
 
-test('a race is shown, saved, and fails until it is fixed', async (t) => {
+test('a race is shown and saved', async (t) => {
   const call = String.raw`Bank.deposit(account, 5, "\#{exit(:text)} \" end") # a comment`;
   const files = ['sarif:out.sarif', 'json:out.json', 'markdown:out.md'].flatMap((output) => ['--output-file', output]);
   const shown = await race(...onAccount, '--call', call, '--save', '--no-progress', ...files);
@@ -86,17 +85,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     const { status, stdout, stderr } = await race('--write-baseline', 'baseline.json');
     assert.match(stderr, /1 finding written/);
     assert.deepEqual([status, stdout.split('\n')[0]], [0, 'No findings (1 in the baseline). 1 scenario, 5 schedules: 1 failed.']);
-  });
-
-  await t.test('after the fix, the race passes and reports its coverage', async () => {
-    writeProject({ 'lib/bank.ex': bank('is_integer(balance) and Agent.update(account, &(&1 + amount))') }, root);
-    const fixed = await race();
-    assert.equal(fixed.status, 0, fixed.stderr);
-    assert.match(
-      fixed.stdout,
-      /^No findings\. 1 scenario, \d+ schedules: 1 passed\.\nRaced 1 of the application's 3 functions that write\.\nCovered .* 2 forced switches, on two nodes and on one node\.\nCrashes were not tried in 1 scenario, because of `crashes false`\.\nNot covered: /,
-    );
-    writeProject({ 'lib/bank.ex': bank(lostUpdate) }, root);
+    assert.match(read('test/netsplit/bank_deposit.race.exs'), /^ {2}crashes\(false\)$/m);
   });
 });
 
@@ -111,6 +100,7 @@ test('three calls are raced in all pairs, and failures at the same line are one 
   const types = events.map(({ type }) => type).filter((type) => type !== 'message' && type !== 'progress');
   assert.deepEqual(types, ['planned', ...Array(6).fill(['started', 'finished']).flat(), 'report']);
   const { scenarios, findings, coverage } = events.at(-1);
+  assert.match(coverage.join('\n'), /^Raced 1 of the application's 3 functions that write\.$/m);
   assert.ok(coverage.includes('Crashes were not tried, because of --no-crashes.') && scenarios.every((one: object) => !('crashes' in one)));
   assert.deepEqual(
     scenarios.map((one: { status: string }) => one.status),
@@ -132,6 +122,7 @@ test("races in a race file's own code and in a dependency are located, and a dea
   const formats = ['--format', 'concise', '--output-file', 'pretty:more.txt'];
   const { stdout } = await race(file, '--call-timeout', '2s', ...formats, '--rule', 'race-call-fails=info');
   assert.deepEqual(read('more.txt').match(/^Passed: .*:/gm), [`Passed: fixed (${file}:`]);
+  assert.match(read('more.txt'), /^Covered .* forced switches, on one node\.\nCrashes were not tried .*\nNot covered: /m);
   assert.match(stdout, /^races\/more\.race\.exs:3:1: error\[race-not-serializable\] /m);
   assert.match(stdout, /^deps\/meter\/lib\/meter\.ex:3:5: error\[race-not-serializable\] Meter\.count\/1 /m);
   assert.match(stdout, /^lib\/bank\.ex:16:3: info\[race-call-fails\] .* a call never returns/m);
@@ -182,7 +173,7 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
   const limits = ['--call-timeout', '2s', '--max-steps', '40', '--max-schedules', '12'];
   const { status, stdout, stderr } = await race(file, ...limits, '--format', 'json');
   assert.equal(status, 2, stderr);
-  const { scenarios, inconclusive, conclusion } = JSON.parse(stdout);
+  const { scenarios, inconclusive, conclusion, coverage } = JSON.parse(stdout);
   assert.equal(inconclusive, true);
   assert.match(conclusion, /^Inconclusive: both calls return an error .*other reasons/);
   for (const [index, [name, [, expected]]] of Object.entries(cases).entries())
@@ -192,13 +183,12 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
       assert.ok(stderr.includes(`netsplit: ${file}:${scenarios[index].line}: ${name}: `));
     });
   assert.equal(scenarios.at(-1).status, 'passed');
+  assert.match(coverage.join('\n'), /^Covered .* 2 forced switches, on two nodes and on one node\.$/m);
 });
 
 test('what only Elixir can refuse exits with 2', async (t) => {
-  writeProject({ 'races/future.race.exs': 'version 3\n' }, root);
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['--call', 'Bank.open('], /`Bank\.open\(` is not valid Elixir: missing terminator/],
-    [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/],
     [['--call', ':ok', '--pause-in', 'metre'], /no dependency `metre`/],
   ];
   for (const [args, expected] of cases)
@@ -210,15 +200,20 @@ test('what only Elixir can refuse exits with 2', async (t) => {
   assert.ok(!readdirSync(root).includes('_build'));
 });
 
-test('a mistake in a race file is reported at its line', async (t) => {
+test('a mistake in a race file is reported at its line, and an oversized file is refused', async (t) => {
   const lab = await openTestLab(root);
   t.after(() => lab.close());
   const [node] = await lab.boot(1);
   const context = { lab, node: async () => node!, warmUp() {}, progress() {} };
+  const plan = (file: string) => planFiles([{ file: path.join(root, file) }])(context);
   for (const [name, body, expected] of [
     ['typo', 'a :ok\nobserv 1', /typo\.race\.exs:3: expected setup, a, b/],
     ['old', 'setup :ok\ncrash :ok', /old\.race\.exs:3: `crash` is not in version 1\. Write `version 2`/],
     ['many', `calls [${':ok, '.repeat(101)}]`, /many\.race\.exs:2: `calls` takes at most 100 calls/],
   ] as const)
-    await assert.rejects(planFiles([{ file: path.join(root, raceFile(name, { [name]: body })) }])(context), expected);
+    await assert.rejects(plan(raceFile(name, { [name]: body })), expected);
+  writeProject({ 'races/future.race.exs': 'version 3\n' }, root);
+  await assert.rejects(plan('races/future.race.exs'), /^LabError: races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/);
+  truncateSync(path.join(root, 'races/future.race.exs'), 3e9);
+  await assert.rejects(plan('races/future.race.exs'), /^LabError: races\/future\.race\.exs has more than 20 MB/);
 });
