@@ -6,7 +6,7 @@ import path from 'node:path';
 import { describe, test } from 'node:test';
 import { scenarios } from '../../lab/drill/scenarios/index';
 import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/history/drill';
-import { bundle, outcomeOf } from '../cli/netsplit';
+import { bundle, outcomeOf, netsplit as runCommand } from '../cli/netsplit';
 import { labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { fetchRa, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
@@ -14,7 +14,9 @@ import { fetchStandIn } from '../support/stand-ins';
 /** A project into which `fetchRa` has copied `:ra` runs on the Elixir that can load it. */
 async function netsplit(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
   const env = existsSync(path.join(cwd, 'vendor')) ? { ...labEnv, PATH: raPath } : labEnv;
-  const outcome = await outcomeOf(spawn(process.execPath, [bundle, ...args], { cwd, env }));
+  const outcome = await (args[0] === 'drill'
+    ? outcomeOf(spawn(process.execPath, [bundle, ...args], { cwd, env }))
+    : runCommand(args, { cwd }));
   assert.equal(outcome.status, status, outcome.stdout + outcome.stderr);
   return outcome.stdout;
 }

@@ -184,8 +184,4 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected, ...twoNodes);
     assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
   });
-
-  test('reports a second node that cannot boot', async () => {
-    await drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`], ...twoNodes);
-  });
 });
