@@ -3,6 +3,7 @@
  * holds a checksum of the content, so that a manually edited section is detected and left alone.
  */
 
+import { tryOrUndefined } from '../../core/text/attempt';
 import { checksum } from '../../core/text/checksum';
 import { applyEdits, lineEnding, type TextEdit } from '../../core/text/positions';
 
@@ -103,11 +104,7 @@ type EmbeddedDataLabel = 'answers' | 'decision';
 export function readEmbeddedData(content: string, label: EmbeddedDataLabel): readonly unknown[] {
   return [...content.matchAll(embeddedDataPattern)].flatMap(([, found, json = '']) => {
     if (found !== label) return [];
-    try {
-      return [JSON.parse(json)];
-    } catch {
-      return [];
-    }
+    return tryOrUndefined(() => [JSON.parse(json)]) ?? [];
   });
 }
 

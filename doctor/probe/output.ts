@@ -1,5 +1,6 @@
 /** Finds the output of `probe.exs` among other lines, and checks that all of it arrived. */
 
+import { tryOrUndefined } from '../../core/text/attempt';
 import { parseReport } from './parse-report';
 import type { Report } from './report';
 
@@ -87,15 +88,7 @@ function recordIn(text: string): unknown {
     if (character === '\n') break;
     if (character === '"') inString = !inString;
     else if (!inString && character === '{') depth++;
-    else if (!inString && character === '}' && --depth === 0) return parse(plain.slice(0, index + 1));
+    else if (!inString && character === '}' && --depth === 0) return tryOrUndefined(() => JSON.parse(plain.slice(0, index + 1)));
   }
   return undefined;
-}
-
-function parse(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
 }

@@ -4,6 +4,7 @@ import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkS
 import { hostname, uptime } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { tryOrUndefined } from '../../core/text/attempt';
 
 export function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 16);
@@ -14,19 +15,11 @@ export function remove(file: string): void {
 }
 
 export function entriesOf(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return tryOrUndefined(() => readdirSync(directory)) ?? [];
 }
 
 function linkTarget(link: string): string | undefined {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => readlinkSync(link));
 }
 
 /** Identifies the host and pid namespace. A pid is meaningful only within them, and containers can share directories. */

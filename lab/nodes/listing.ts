@@ -3,6 +3,7 @@ import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, readlink
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { createMatcher, ignoreFileMatcher, type Matcher } from '../../core/text/globs';
 import { isWithin, selfAndAncestors } from '../../host/paths';
 
@@ -125,14 +126,6 @@ export function fallbackIfUnreadable<T>(otherwise: T): (error: unknown) => T {
     if (['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise;
     throw error;
   };
-}
-
-function tryOrUndefined<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
 
 function readIgnoreRules(directory: string, file: string): readonly IgnoreRules[] {

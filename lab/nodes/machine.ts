@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { selfAndAncestors } from '../../host/paths';
 
 export interface Machine {
@@ -54,9 +55,5 @@ export function cgroupLimits(root = '/'): Pick<MachineNow, 'cores' | 'freeBytes'
 }
 
 function textOf(...parts: readonly string[]): string {
-  try {
-    return readFileSync(path.join(...parts), 'utf8');
-  } catch {
-    return '';
-  }
+  return tryOrUndefined(() => readFileSync(path.join(...parts), 'utf8')) ?? '';
 }

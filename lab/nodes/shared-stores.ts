@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageOf } from '../../core/libraries/functions';
+import { tryOrUndefined } from '../../core/text/attempt';
 import type { Environment } from './child';
 import type { Project } from './project';
 
@@ -60,20 +61,12 @@ export function configurationOf({ config, mixEnv }: Project): string {
 export function readProjectSourceText(project: Project): string {
   const code = project.applications.flatMap(({ directory }) => {
     const lib = path.join(directory, 'lib');
-    const names = readOrDefault(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
+    const names = tryOrUndefined(() => readdirSync(lib, { recursive: true, encoding: 'utf8' })) ?? [];
     return names.filter((name) => name.endsWith('.ex')).map((name) => path.join(lib, name));
   });
   return `${configurationOf(project)}\n${readWithoutComments(code)}`;
 }
 
 function readWithoutComments(files: readonly string[]): string {
-  return files.map((file) => readOrDefault(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
-}
-
-function readOrDefault<T>(reader: () => T, otherwise: T): T {
-  try {
-    return reader();
-  } catch {
-    return otherwise;
-  }
+  return files.map((file) => (tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '').replace(/^[ \t]*#.*/gm, '')).join('\n');
 }

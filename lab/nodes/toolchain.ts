@@ -3,6 +3,7 @@
 import sources from 'netsplit:agent';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { excerpt, LabError } from '../error';
 import { createRunDirectory, digest, entriesOf, remove, withLock } from './directories';
 import { type Elixir, findElixir, unicodeFileNames } from './elixir';
@@ -30,11 +31,7 @@ function checksumOf(agent: string): string {
 
 /** Verifies the cached agent's checksum: a cache cleaner may delete files and leave the directories. */
 function isIntact(agent: string): boolean {
-  try {
-    return readFileSync(path.join(agent, checksumFile), 'utf8') === checksumOf(agent);
-  } catch {
-    return false;
-  }
+  return tryOrUndefined(() => readFileSync(path.join(agent, checksumFile), 'utf8') === checksumOf(agent)) ?? false;
 }
 
 async function findAgent(run: Run, root: string, version: string): Promise<string> {

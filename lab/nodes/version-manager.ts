@@ -1,6 +1,7 @@
 /** Advice for a project whose Elixir comes from a version manager, which an editor's or an assistant's PATH often lacks. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { selfAndAncestors } from '../../host/paths';
 import type { Environment } from './child';
 
@@ -26,7 +27,7 @@ export function versionManagerAdvice(root: string, env: Environment): string | u
     managers.flatMap(({ name, files, sign }) =>
       files
         .map((file) => path.join(directory, file))
-        .filter((file) => sign.test(textOf(file)))
+        .filter((file) => sign.test(tryOrUndefined(() => readFileSync(file, 'utf8')) ?? ''))
         .map((file) => `${path.relative(root, file)} selects this project's tools with ${name}.`),
     ),
   );
@@ -44,12 +45,4 @@ function unusedShims({ HOME = '/', PATH = '', ASDF_DATA_DIR, MISE_DATA_DIR, XDG_
   return [mise, ASDF_DATA_DIR || path.join(HOME, '.asdf')]
     .map((home) => path.join(home, 'shims'))
     .find((shims) => existsSync(path.join(shims, 'elixir')) && !PATH.split(path.delimiter).includes(shims));
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -1,6 +1,7 @@
 /** Lists the files that a run may depend on, to tell whether its result is still that of the present code. */
-import { type Dirent, readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { gitRecords } from '../git/run-git';
 
 /** The size and modification time of each file, by absolute path. */
@@ -48,15 +49,8 @@ function filesKnownToGit(directory: string): readonly string[] | undefined {
 
 /** Leaves out hidden entries, builds and dependencies, and follows no link. */
 export function filesBelow(directory: string): readonly string[] {
-  return entriesOf(directory)
+  const entries = tryOrUndefined(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+  return entries
     .filter(({ name }) => !name.startsWith('.') && !generatedFolders.includes(name))
     .flatMap((entry) => (entry.isDirectory() ? filesBelow(path.join(directory, entry.name)) : path.join(directory, entry.name)));
-}
-
-function entriesOf(directory: string): readonly Dirent[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true });
-  } catch {
-    return [];
-  }
 }

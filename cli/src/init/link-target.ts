@@ -1,6 +1,7 @@
 /** Finds where `init` has to write a file whose path has symbolic links. Teams often link one assistant's folder to another's. */
 import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 
 const maxLinks = 40;
@@ -12,7 +13,8 @@ export function linkTarget(name: string, cwd: string): { readonly file: string }
     if (existsSync(file)) return realpathSync(file);
     const parent = follow(path.dirname(file));
     const own = path.join(parent, path.basename(file));
-    return isLink(own) && ++links <= maxLinks ? follow(path.resolve(parent, readlinkSync(own))) : own;
+    const isLink = tryOrUndefined(() => lstatSync(own).isSymbolicLink());
+    return isLink && ++links <= maxLinks ? follow(path.resolve(parent, readlinkSync(own))) : own;
   };
   const file = follow(path.join(cwd, name));
   const project = realpathSync(selfAndAncestors(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
@@ -20,12 +22,4 @@ export function linkTarget(name: string, cwd: string): { readonly file: string }
   if (!isWithin(project, file) || /(?:^|[\\/])\.git(?:$|[\\/])/i.test(path.relative(project, file)))
     return { problem: 'a symbolic link points outside the project' };
   return { file };
-}
-
-function isLink(file: string): boolean {
-  try {
-    return lstatSync(file).isSymbolicLink();
-  } catch {
-    return false;
-  }
 }

@@ -1,6 +1,7 @@
 /** Finds the Mix project that `race`, `drill` or `verify` runs. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import type * as Lab from '../../../lab/index';
 import type { ParsedArguments } from '../options/arguments';
 import { directoryAt, isProjectDirectory, noProjectAt } from '../options/project-argument';
@@ -15,16 +16,9 @@ export interface LabProject {
 
 /** Finds the project from, in order: `--project`, a single directory argument, the working directory, or the first file. */
 export function projectAndFiles(parsed: ParsedArguments, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
-  const rootAt = (directory: string): string | undefined => {
-    try {
-      return lab.findProjectRoot(directory);
-    } catch {
-      return undefined;
-    }
-  };
   const projectAt = (given: string): LabProject => {
     const directory = directoryAt(given, cwd);
-    const root = rootAt(directory);
+    const root = tryOrUndefined(() => lab.findProjectRoot(directory));
     const requireRoot = () => {
       if (root === undefined) throw noProjectAt(given);
       return root;

@@ -1,5 +1,6 @@
 /** Validates output paths up front, so that a wrong one is not discovered after a long run. */
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { checkWritable, resolveWriteTarget } from '../files/atomic-write';
@@ -32,11 +33,7 @@ export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
 }
 
 function tryResolveTarget(file: string, cwd: string): string {
-  try {
-    return resolveWriteTarget(file, cwd);
-  } catch {
-    return file;
-  }
+  return tryOrUndefined(() => resolveWriteTarget(file, cwd)) ?? file;
 }
 
 /** Calls `write`, and converts any error to a `Failure`. `what` names the file in the message, such as `the history`. */

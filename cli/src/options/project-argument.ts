@@ -1,6 +1,7 @@
 /** Finds the Mix project that a command-line argument refers to. */
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { reasonOf, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import type { RunWorkspace } from '../lint/open-workspace';
@@ -9,11 +10,7 @@ import type { ParsedArguments } from './arguments';
 export const isProjectDirectory = (given: string, cwd: string): boolean => existsSync(path.resolve(cwd, given, 'mix.exs'));
 
 export function isDirectory(given: string, cwd: string): boolean {
-  try {
-    return statSync(path.resolve(cwd, given)).isDirectory();
-  } catch {
-    return false;
-  }
+  return tryOrUndefined(() => statSync(path.resolve(cwd, given)).isDirectory()) ?? false;
 }
 
 /** Returns the absolute path of a directory, or of a file's parent. Throws a `Failure` if the path does not exist. */

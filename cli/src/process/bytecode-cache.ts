@@ -6,6 +6,7 @@ import { accessSync, constants, lstatSync, mkdirSync, readdirSync, readFileSync,
 import path from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import zlib from 'node:zlib';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { userCacheFolder } from '../cache/user-folder';
 
 export interface BytecodeEntry {
@@ -77,12 +78,4 @@ function removeOldEntries(folder: string): void {
   const files = readdirSync(folder).flatMap((name) => (/^[0-9a-f]{40}\.bytecode/.test(name) ? [path.join(folder, name)] : []));
   const newestFirst = files.map((file) => ({ file, written: lstatSync(file).mtimeMs })).sort((a, b) => b.written - a.written);
   for (const { file } of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
-}
-
-function tryOrUndefined<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
 }

@@ -3,6 +3,7 @@
  * which can exceed the limit.
  */
 import { readFileSync } from 'node:fs';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { relayDescriptors } from './relayed-input';
 
 const noTrapHandlerFlag = '--disable-wasm-trap-handler';
@@ -10,12 +11,9 @@ const restartedEnvVar = 'NETSPLIT_RESTARTED';
 
 /** Returns the `ulimit -v` limit in bytes, or undefined if there is none. Only Linux enforces it. */
 function addressLimit(): number | undefined {
-  try {
-    const limit = process.platform === 'linux' && /^Max address space +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
-    return limit ? Number(limit) : undefined;
-  } catch {
-    return undefined;
-  }
+  const limits = process.platform === 'linux' ? tryOrUndefined(() => readFileSync('/proc/self/limits', 'utf8')) : undefined;
+  const limit = /^Max address space +(\d+)/m.exec(limits ?? '')?.[1];
+  return limit ? Number(limit) : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Sets exit status 2 if the output cannot be written, as on a full disk, so that the run is not mistaken for a pass or for findings. */
 import { fstatSync, writeFileSync } from 'node:fs';
+import { tryOrUndefined } from '../../../core/text/attempt';
 
 export function handleOutputErrors(): void {
   let hasFailed = false;
@@ -14,15 +15,7 @@ export function handleOutputErrors(): void {
   };
   process.stdout.on('error', onError);
   process.stderr.on('error', onError);
-  if (isFile(1)) process.stdout._write = writeWhole;
-}
-
-function isFile(descriptor: number): boolean {
-  try {
-    return fstatSync(descriptor).isFile();
-  } catch {
-    return false;
-  }
+  if (tryOrUndefined(() => fstatSync(1).isFile())) process.stdout._write = writeWhole;
 }
 
 /** Writes the whole chunk to stdout, or fails. Node's own stream for a file ignores short writes, which happen when the disk fills up. */

@@ -1,4 +1,6 @@
 /** Lists the functions that an exploring drill would call, for the confirmation dialog. */
+
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { countWithNoun, truncateLine } from '../../../core/text/words';
 
 /** The output of `netsplit drill --explore-list`. A function is named as `Shop.add/2`. */
@@ -11,12 +13,8 @@ export interface ExploreList {
 const [maxCalledLines, maxLeftOutLines] = [12, 4];
 
 export function parseExploreList(text: string): ExploreList | undefined {
-  try {
-    const { functions, leftOut } = JSON.parse(text);
-    return Array.isArray(functions) && Array.isArray(leftOut) ? { functions, leftOut } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { functions, leftOut } = tryOrUndefined(() => JSON.parse(text)) ?? {};
+  return Array.isArray(functions) && Array.isArray(leftOut) ? { functions, leftOut } : undefined;
 }
 
 /** Lists the unconfirmed functions, or returns undefined if there are none. `brief` is `whole` truncated to fit a dialog. */

@@ -11,6 +11,7 @@ import {
   type Property,
   Run,
 } from 'dockerfile-ast';
+import { tryOrUndefined } from '../../text/attempt';
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
@@ -252,12 +253,8 @@ function copyOf(words: readonly string[], instruction: Instruction, range: Range
 
 /** Parses a command in exec form, a JSON array of strings. Returns undefined for anything else, which Docker treats as shell form. */
 function execForm(line: string): readonly string[] | undefined {
-  try {
-    const words: unknown = JSON.parse(line);
-    return Array.isArray(words) && words.every((word) => typeof word === 'string') ? words : undefined;
-  } catch {
-    return undefined;
-  }
+  const words: unknown = tryOrUndefined(() => JSON.parse(line));
+  return Array.isArray(words) && words.every((word) => typeof word === 'string') ? words : undefined;
 }
 
 function substituteBuildArgs(text: string, values: ReadonlyMap<string, string>): string {

@@ -1,6 +1,7 @@
 /** Maps line numbers between the old version and the working tree. */
 import { cpSync, lstatSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import type { Place } from '../../history/place';
 import type { Deploy, Version } from '../../history/versions';
 import type { Run } from '../run';
@@ -15,13 +16,7 @@ export interface FileDiff extends Readonly<Record<Version, string | undefined>> 
   readonly hunks: readonly Hunk[];
 }
 
-const isFile = (file: string) => {
-  try {
-    return lstatSync(file).isFile();
-  } catch {
-    return false;
-  }
-};
+const isFile = (file: string) => tryOrUndefined(() => lstatSync(file).isFile()) ?? false;
 
 /**
  * Diffs the source files of the two versions. Runs `git diff --no-index` on two directories, so that renames to untracked files are

@@ -1,5 +1,6 @@
 /** Describes how an outcome differs from the expected one, one line per difference, with secrets masked. */
 
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { countWithNoun } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
 import { type Change, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
@@ -124,11 +125,7 @@ function valueDifferencesOf({ table, column, got, wanted }: ValueChange, hide: C
 }
 
 function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => JSON.parse(text));
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -1,6 +1,7 @@
 /** The entry point of `--changed-since`: records only the tests, and races only the scenarios, that can reach the changed code. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../../core/text/attempt';
 import type { Project } from '../../../nodes/project';
 import { request } from '../../../nodes/protocol';
 import type { Vm } from '../../../nodes/vm';
@@ -35,12 +36,8 @@ export function projectDirectoriesOf({ root, applications, dependencySources, co
 }
 
 function readFileOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // Git still lists a deleted file until the deletion is staged.
-    return '';
-  }
+  // Git still lists a deleted file until the deletion is staged.
+  return tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '';
 }
 
 /** Returns an empty plan, without compiling, if only docs or assets changed and no code mentions them. Otherwise `undefined`. */
