@@ -2,6 +2,8 @@
  * Condenses the connectivity matrix for display: nodes with the same connections form a group, and each pair of groups has at most one
  * link.
  */
+
+import { groupBy } from '../core/text/collections';
 import type { NodeView } from './diagnosis';
 
 export interface NodeGroup {
@@ -94,21 +96,14 @@ function withMentionedNodes(views: readonly NodeView[]): readonly NodeView[] {
 function groupByConnections(
   nodes: readonly NodeView[],
   sees: (from: NodeView, to: NodeView) => boolean | undefined,
-): readonly NodeView[][] {
+): readonly (readonly NodeView[])[] {
   const signature = (node: NodeView, ownEntry: string) =>
     nodes.map((other) => (other === node ? ownEntry : `${Number(sees(node, other) ?? 0)}${Number(sees(other, node) ?? 0)}`)).join('');
-  const groupBy = (some: readonly NodeView[], ownEntry: string) => {
-    const groups = new Map<string, NodeView[]>();
-    for (const node of some) {
-      const key = `${node.sees !== undefined}${signature(node, ownEntry)}`;
-      const group = groups.get(key);
-      if (group) group.push(node);
-      else groups.set(key, [node]);
-    }
-    return [...groups.values()];
-  };
-  const meshes = groupBy(nodes, '11');
-  const rest = groupBy(meshes.filter(({ length }) => length === 1).flat(), '00');
+  const alike = (some: readonly NodeView[], ownEntry: string) => [
+    ...groupBy(some, (node) => `${node.sees !== undefined}${signature(node, ownEntry)}`).values(),
+  ];
+  const meshes = alike(nodes, '11');
+  const rest = alike(meshes.filter(({ length }) => length === 1).flat(), '00');
   return [...meshes.filter(({ length }) => length > 1), ...rest].sort((one, other) => other.length - one.length);
 }
 

@@ -5,10 +5,13 @@
 
 import { answerOf, type Memo, memoOf } from '../incremental/reads';
 import { knownBehaviours } from '../libraries/functions';
+import { addToGroup, groupBy } from '../text/collections';
 import type { Range } from '../text/positions';
 import type { Call, Capture, Clause, Expr } from './ir';
 import type { UseExpansion } from './scope';
 import { countSteps } from './step-budget';
+
+export { addToGroup, groupBy };
 
 /** A function as `Module.function/arity`, such as `:rpc.call/4`. Without `/arity`, it matches every arity. */
 export type Mfa = string;
@@ -291,19 +294,6 @@ const callsByCalleeStart = onceFor((file: FileFacts) => groupBy([...file.calls.v
 
 /** The calls whose name begins at an offset. */
 export const callsAt = (file: FileFacts, start: number): readonly Call[] => callsByCalleeStart(file).get(start) ?? [];
-
-/** Groups items by key, preserving their order. */
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) addToGroup(groups, keyOf(item), item);
-  return groups;
-}
-
-export function addToGroup<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item): void {
-  const group = groups.get(key);
-  if (group) group.push(item);
-  else groups.set(key, [item]);
-}
 
 /** A replacement for `items.flatMap(find)` on long lists and hot paths. The built-in is several times slower in Node 20. */
 export function collect<Item, Found>(items: readonly Item[], find: (item: Item) => Found | readonly Found[]): Found[] {

@@ -40,8 +40,3 @@ export const draftCosts = {
 
 export const toFileEdits = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] =>
   edits.map((edit) => ({ ...edit, path }));
-
-/** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
-export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
-  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
-}

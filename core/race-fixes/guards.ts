@@ -11,12 +11,12 @@ import { argumentsOf, maySetFieldInMemory } from '../rules/race/analysis/row-his
 import { transactionAround } from '../rules/race/edits/locking/effects';
 import { forbidsRowLock } from '../rules/race/edits/locking/query';
 import { definitionCalled } from '../rules/race/edits/locking/scope';
+import { distinctBy } from '../text/collections';
 import { isOneOf } from '../text/one-of';
 import { contains } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
 import { hasOnlyUpdatingCallers } from './callers';
 import { advisoryLockTarget, isByKey, isRead, isWrite, keyConditionsOf, parentTableOf, stepsAfter, writesTo } from './conflicts';
-import { distinctBy } from './draft';
 import { earlierReloadsIn, listedFields, readsUnderLock } from './earlier-locks';
 import { firstInMulti, opensTransaction } from './observed-transactions';
 import { type CallPathLink, lastSharedIndex } from './paths';

@@ -1,5 +1,6 @@
 /** Groups the suspicions raised by log lines into one suspect per cause. */
 
+import { addToGroup } from '../../core/text/collections';
 import { mask } from '../../core/text/mask';
 import { hypotheses } from '../causes';
 import type { Likelihood, Observation } from '../diagnosis';
@@ -76,13 +77,11 @@ export function suspectsIn(
     suspicions.forEach(({ cause: id, likelihood, with: others, placeholders, conclusion }, order) => {
       const support = [seen, ...others];
       const values = Object.assign({}, ...[...support].reverse().map(placeholdersOf), placeholders);
-      const list = suggested.get(id) ?? [];
-      list.push({
+      addToGroup(suggested, id, {
         suspect: { id, likelihood, order, evidence: conclusion === undefined ? [] : [{ text: mask(conclusion) }], placeholders: values },
         line,
         support,
       });
-      suggested.set(id, list);
     });
   }
   const suspects = [...suggested.values()].flatMap((list) => {

@@ -1,4 +1,6 @@
 /** Decides, from the Repos' configuration alone, which scratch databases are needed, and refuses what cannot be isolated. */
+
+import { addToGroup } from '../../core/text/collections';
 import { excerpt, LabError } from '../error';
 import { missingVariableAdvice } from '../nodes/explain';
 
@@ -93,9 +95,7 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
     const primary = isReplica ? primaries.find(({ target }) => target.database === repo.target.database) : undefined;
     // Each `:memory:` Repo has its own database.
     const key = repo.target.database === ':memory:' ? repo.name : databaseKeyOf((primary ?? repo).target);
-    const group = groups.get(key);
-    if (group) group.push(repo);
-    else groups.set(key, [repo]);
+    addToGroup(groups, key, repo);
   }
 
   for (const [{ name, target }] of groups.values()) {

@@ -1,5 +1,6 @@
 /** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
 
+import { countsOf } from '../../../core/text/collections';
 import { firstLineOf, sharedReasons } from '../../../core/text/race-reasons';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
@@ -118,9 +119,7 @@ function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
 
 /** Counts the occurrences of each text, most frequent first. */
 function tally(texts: readonly string[]): readonly (readonly [string, number])[] {
-  const amounts = new Map<string, number>();
-  for (const text of texts) amounts.set(text, (amounts.get(text) ?? 0) + 1);
-  return [...amounts].sort((a, b) => b[1] - a[1]);
+  return [...countsOf(texts)].sort((a, b) => b[1] - a[1]);
 }
 
 function truncateList(lines: readonly string[], most = maxListed): readonly string[] {

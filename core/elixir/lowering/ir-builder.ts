@@ -1,6 +1,7 @@
 /** The mutable state shared by all lowering functions while they build the IR of one file. */
 
 import { repoModule } from '../../libraries/ecto';
+import { addToGroup } from '../../text/collections';
 import type { Range } from '../../text/positions';
 import type { Declaration, FunctionClause, FunctionDef, ModuleDef } from '../facts';
 import { type Call, type Capture, depthLimit, type Expr } from '../ir';
@@ -196,10 +197,7 @@ export class IrBuilder {
 
 /** Adds a call or capture under the key `Module.function`, with `?` for an unknown module. */
 function addToIndex<E extends Call | Capture>(known: Map<string, E[]>, expr: E): void {
-  const key = `${expr.module ?? '?'}.${expr.name}`;
-  const same = known.get(key);
-  if (same) same.push(expr);
-  else known.set(key, [expr]);
+  addToGroup(known, `${expr.module ?? '?'}.${expr.name}`, expr);
 }
 
 /** Whether a UTF-16 code unit matches `\s`. */

@@ -1,4 +1,6 @@
 /** Lowers unary and binary operators, including `=`, `<-` and `@`. */
+
+import { addToGroup } from '../../text/collections';
 import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
@@ -99,9 +101,7 @@ function lowerAttribute(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
   else scope.moduleAttributes.delete(name);
   const write = ir.add({ kind: 'attribute-write', name, value: val, range, id: ir.exprs.length });
   if (ir.module) {
-    const writes = ir.module.attributes.get(name);
-    if (writes) writes.push(val);
-    else ir.module.attributes.set(name, [val]);
+    addToGroup(ir.module.attributes, name, val);
   }
   return write;
 }

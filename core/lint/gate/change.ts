@@ -1,6 +1,7 @@
 /** The input and result types of the gate's checks. */
 import type { FileFacts } from '../../elixir/facts';
 import type { ProjectFacts } from '../../project/project';
+import { distinctBy } from '../../text/collections';
 
 /** An Elixir file before and after an edit. */
 export interface Change {
@@ -38,6 +39,4 @@ export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts)
 }
 
 /** Deduplicates faults by reason, so that one more use of an already undefined name is not a new fault. */
-export const distinctFaults = (faults: readonly EditFault[]): readonly EditFault[] => [
-  ...new Map(faults.map((one) => [one.reason, one])).values(),
-];
+export const distinctFaults = (faults: readonly EditFault[]): readonly EditFault[] => distinctBy(faults, ({ reason }) => reason);

@@ -2,6 +2,7 @@
  * `--explore`: finds the functions that use the application's processes, and tries them on two temporary nodes per version (the rehearsal).
  */
 import { setTimeout as delay } from 'node:timers/promises';
+import { distinctBy } from '../../../core/text/collections';
 import { LabError } from '../../error';
 import type { NodeGroup } from '../../group';
 import type { CallOutline, Exploration, FunctionSurvey, SkippedFunction } from '../../history/traffic';
@@ -116,9 +117,7 @@ export async function explore(
   }
 }
 
-const uniqueByName = (omissions: readonly SkippedFunction[]): readonly SkippedFunction[] => [
-  ...new Map(omissions.map((each) => [each.name, each])).values(),
-];
+const uniqueByName = (omissions: readonly SkippedFunction[]): readonly SkippedFunction[] => distinctBy(omissions, ({ name }) => name);
 
 /**
  * Tries the functions on two nodes. If the start or the rehearsal fails, returns them all as `dropped` instead of throwing: the drill's own

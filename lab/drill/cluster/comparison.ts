@@ -1,5 +1,6 @@
 /** Diffs the observed values element by element. Values can be large, so the history stores only a sample of the relevant elements. */
 import { createHash } from 'node:crypto';
+import { multisetDifference } from '../../../core/text/collections';
 import { truncateLine } from '../../../core/text/words';
 import type { ElementSample, Label, Look, ObservedValue } from '../../history/drill';
 import type { AgentLook } from './agent';
@@ -84,17 +85,6 @@ export class ObservationDiffer {
     });
     return named.length > 0 ? Object.fromEntries(named) : undefined;
   }
-}
-
-/** Multiset difference: each entry of `others` removes one equal element. */
-function multisetDifference(elements: readonly string[], others: readonly string[]): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const other of others) counts.set(other, (counts.get(other) ?? 0) + 1);
-  return elements.filter((element) => {
-    const count = counts.get(element) ?? 0;
-    counts.set(element, count - 1);
-    return count <= 0;
-  });
 }
 
 /** Shortens a long element to its start plus the part where it first differs from the most similar of `others`. */

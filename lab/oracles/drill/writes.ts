@@ -2,6 +2,8 @@
  * Checks that each node has every acknowledged write exactly once. A write that was unacknowledged, or still in flight when the read began,
  * may be present or absent, but never duplicated.
  */
+
+import { countsOf } from '../../../core/text/collections';
 import type { Label } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 import { observations, targetOf } from './observed';
@@ -44,12 +46,6 @@ export function checkWrites(state: ClusterState): WriteCheck | undefined {
     disputed: perNode(valuesOf('indeterminate').filter(isStored), (count) => count === 0),
     duplicated: perNode(attempted, (count) => count > 1),
   };
-}
-
-function countsOf(values: readonly number[]): ReadonlyMap<number, number> {
-  const counts = new Map<number, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return counts;
 }
 
 export const valuesIn = (perNode: ReadonlyMap<Label, readonly number[]>): readonly number[] => [...new Set([...perNode.values()].flat())];

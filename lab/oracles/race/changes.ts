@@ -1,4 +1,6 @@
 /** Computes a structured diff between the rows of two outcomes. */
+
+import { multisetDifference } from '../../../core/text/collections';
 import type { History, Rows, Run } from '../../history/race';
 import { type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
@@ -85,16 +87,6 @@ export const isValueChange = (change: Change): change is ValueChange => change.c
 export const referencedTable = (value: string): string | undefined => /^<(\S+) [0-9a-f]{8}>$/.exec(value)?.[1];
 
 export const isNumber = (value: string): boolean => /^-?\d+(?:\.\d+)?$/.test(value);
-
-/** The items of `mine` that `theirs` lacks, counting repeats. */
-export function multisetDifference<T>(mine: readonly T[], theirs: readonly T[], nameOf: (item: T) => string): readonly T[] {
-  const left = new Map<string, number>();
-  for (const name of theirs.map(nameOf)) left.set(name, (left.get(name) ?? 0) + 1);
-  return mine.filter((item) => {
-    const name = nameOf(item);
-    return (left.set(name, (left.get(name) ?? 0) - 1).get(name) ?? 0) < 0;
-  });
-}
 
 /** Pairs rows by primary key, then the rest by similarity if both sides have equally many left. */
 function pairRows(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {

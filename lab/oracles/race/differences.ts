@@ -1,9 +1,10 @@
 /** Describes how an outcome differs from the expected one, one line per difference, with secrets masked. */
 
 import { tryOrUndefined } from '../../../core/text/attempt';
+import { multisetDifference } from '../../../core/text/collections';
 import { countWithNoun } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
-import { type Change, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
+import { type Change, isValueChange, referencedTable, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
 import { maskKeyLikeWords, subjectOf } from './outside';
 import { isSecretColumn, mayBeSecret, secretPlaceholder } from './secrets';

@@ -1,4 +1,6 @@
 /** Scores how harmful a race failure is. */
+
+import { countsOf } from '../../../core/text/collections';
 import type { History, Run } from '../../history/race';
 
 /** A failure's harm is the sum of the weights that apply. They are powers of two, so each outweighs all smaller ones combined. */
@@ -67,11 +69,7 @@ export function orderingTiesOf({ runs, ignore }: History, run: Run): readonly Or
     return Object.keys(list[0] ?? {}).flatMap((column) => {
       if (!isOrderingColumn(table, column) || ignore.includes(`${table}.${column}`)) return [];
       if (!list.every((row) => /^-?\d*$/.test(row[column] ?? ''))) return [];
-      const amountsIn = ({ rows }: Run) => {
-        const amounts = new Map<string, number>();
-        for (const { [column]: value } of rows[table] ?? []) if (value) amounts.set(value, (amounts.get(value) ?? 0) + 1);
-        return amounts;
-      };
+      const amountsIn = ({ rows }: Run) => countsOf((rows[table] ?? []).flatMap((row) => row[column] || []));
       const expected = serial.map(amountsIn);
       const tie = [...amountsIn(run)].find(([value, amount]) => amount > 1 && expected.every((other) => amount > (other.get(value) ?? 0)));
       return tie ? [{ table, column, value: tie[0] }] : [];

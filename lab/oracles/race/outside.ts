@@ -2,8 +2,10 @@
  * Describes differences in external effects: mail, jobs and calls to external services (providers). Each effect is stored as a row of a
  * pseudo-table, such as `mail:sent`.
  */
+
+import { multisetDifference } from '../../../core/text/collections';
 import { effectKindOf, effectNoun } from '../../history/effects';
-import { type Change, isValueChange, multisetDifference } from './changes';
+import { type Change, isValueChange } from './changes';
 import type { Outcome } from './outcome';
 import { secretPlaceholder } from './secrets';
 

@@ -3,10 +3,12 @@
  * addition, running a job twice must not repeat its work.
  * Calls `a` and `b` are the same call. The history holds the runs without a crash: `a`, `b` and `ab`.
  */
+
+import { multisetDifference } from '../../../core/text/collections';
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
 import { leavesJobUndone } from '../../history/result';
-import { type Change, changesOf, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
+import { type Change, changesOf, isNumber, isValueChange, referencedTable, type ValueChange } from './changes';
 import { durableSteps, involvesTable } from './durable';
 import { isOrderingColumn } from './harm';
 import { type Outcome, outcomeNormalizerOf, type Row, rowText, type Tables, withoutIgnored } from './outcome';

@@ -1,6 +1,8 @@
 /** How the calls of a scenario use a table: which rows they add, and whether anything checks or refers to those. */
+
+import { multisetDifference } from '../../../core/text/collections';
 import type { History, Run, Side, Step } from '../../history/race';
-import { isNumber, multisetDifference, referencedTable } from './changes';
+import { isNumber, referencedTable } from './changes';
 import { involvesTable } from './durable';
 import { type Outcome, type Row, rowText } from './outcome';
 

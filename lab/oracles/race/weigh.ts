@@ -1,7 +1,9 @@
 /** Assigns a harm weight to each difference from a serial order, based on the rows and SQL statements. */
+
+import { multisetDifference } from '../../../core/text/collections';
 import { effectKindOf } from '../../history/effects';
 import type { History, Run, Step } from '../../history/race';
-import { type Change, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
+import { type Change, isNumber, isValueChange, referencedTable, type ValueChange } from './changes';
 import { involvesTable } from './durable';
 import { harmWeights, isOrderingColumn } from './harm';
 import { isLogTable } from './log';

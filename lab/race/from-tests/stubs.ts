@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { effectTable } from '../../history/effects';
+import { groupedBy } from './derived/samples';
 
 /** One response of a mock, as `Netsplit.Record.Answers` logs it. All strings are Elixir source. */
 export interface MockResponse {
@@ -54,10 +55,10 @@ export function stubsSource(
   const faked = fakeStubs(a, b, fakes, effects);
   if (faked.includes(undefined) || all.some(({ owner, answer }) => owner === null || answer === null)) return undefined;
   const definitions = new Set(all.flatMap(({ definition }) => definition ?? []));
-  const stubs = groupResponses(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
+  const stubs = groupedBy(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
     (own) => {
       const [first] = own;
-      const clauses = groupResponses(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
+      const clauses = groupedBy(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
       const head = first.request ? `Req.Test.stub(${first.owner}` : `Mox.stub(${first.owner}, ${first.function}`;
       return `${head}, ${anonymousFunctionSource(clauses)})`;
     },
@@ -99,12 +100,6 @@ function fakeStubs(
 
 type ResponseGroup = readonly [MockResponse, ...MockResponse[]];
 
-function groupResponses(items: readonly MockResponse[], keyOf: (item: MockResponse) => string): readonly ResponseGroup[] {
-  const groups = new Map<string, [MockResponse, ...MockResponse[]]>();
-  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
-  return [...groups.values()];
-}
-
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 const haveSameAnswer = (group: readonly MockResponse[]): boolean => group.every(({ answer }) => answer === group[0]?.answer);
 
@@ -121,7 +116,7 @@ function clausesOf(route: ResponseGroup, firsts: readonly MockResponse[]): reado
   };
   if (haveSameAnswer(route)) return [clause(`${first.answer}`)];
 
-  const byArgument = (index: number) => groupResponses(route, (one) => `${one.arguments[index]}`);
+  const byArgument = (index: number) => groupedBy(route, (one) => `${one.arguments[index]}`);
   const index = first.arguments.findIndex(
     (_, at) => route.every((one) => one.arguments[at] !== null) && byArgument(at).every(haveSameAnswer),
   );

@@ -3,6 +3,7 @@
  * and line, so that the choice does not depend on the order in which the tests ran.
  */
 import { checksum } from '../../../../core/text/checksum';
+import { groupBy } from '../../../../core/text/collections';
 import { displayTitleOf, parseSqlAccess, skipReason } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
 import { distinguishingLiteralsOf } from './literals';
@@ -114,9 +115,7 @@ export function columnsSetBy(sql: string): readonly string[] {
 export const overlaps = (x: ReadonlySet<string>, y: ReadonlySet<string>): boolean => [...x].some((item) => y.has(item));
 
 export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
-  return [...groups.values()];
+  return [...groupBy(items, keyOf).values()];
 }
 
 /** Returns the item with the lowest cost, or the first of several. */

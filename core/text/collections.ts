@@ -1,0 +1,39 @@
+/** Helpers for lists and maps. */
+
+/** Groups items by key, preserving their order. */
+export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) addToGroup(groups, keyOf(item), item);
+  return groups;
+}
+
+export function addToGroup<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item): void {
+  const group = groups.get(key);
+  if (group) group.push(item);
+  else groups.set(key, [item]);
+}
+
+/** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
+export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}
+
+/** How often each item occurs, in the order of first occurrence. */
+export function countsOf<Item>(items: readonly Item[]): Map<Item, number> {
+  const counts = new Map<Item, number>();
+  for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
+  return counts;
+}
+
+/** The items of `mine` that `theirs` lacks, counting repeats. */
+export function multisetDifference<Item>(
+  mine: readonly Item[],
+  theirs: readonly Item[],
+  nameOf: (item: Item) => string = String,
+): readonly Item[] {
+  const left = countsOf(theirs.map(nameOf));
+  return mine.filter((item) => {
+    const name = nameOf(item);
+    return (left.set(name, (left.get(name) ?? 0) - 1).get(name) ?? 0) < 0;
+  });
+}
