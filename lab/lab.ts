@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { getOrCreate } from '../core/text/collections';
 import { limits } from '../core/text/limits';
 import type { Database, Snapshot } from './database/database';
 import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Isolation, isolateDatabases } from './database/isolation';
@@ -260,9 +261,7 @@ export class Lab {
 
   /** Compiles the version at a git ref, and creates scratch databases from that version's migrations. Cached by ref. */
   previous(ref: string): Promise<PreviousVersion> {
-    const previous = this.#previous.get(ref) ?? this.#openPrevious(ref).catch((error) => Promise.reject(diskError(error)));
-    this.#previous.set(ref, previous);
-    return previous;
+    return getOrCreate(this.#previous, ref, () => this.#openPrevious(ref).catch((error) => Promise.reject(diskError(error))));
   }
 
   async #openPrevious(ref: string): Promise<PreviousVersion> {

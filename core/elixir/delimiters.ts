@@ -2,6 +2,8 @@
  * Matches the quotes, brackets and `do … end` of Elixir source without parsing it. The scan is fast enough for every file, and locates an
  * unclosed delimiter better than the parser's error recovery does. Only the parser decides that a file is broken.
  */
+
+import { getOrCreate } from '../text/collections';
 import type { ReadProblem } from '../text/problem';
 
 export interface DelimiterScanResult {
@@ -30,9 +32,7 @@ const stringTokenPatternCache = new Map<string, RegExp>();
 function stringTokenPattern(closer: string, interpolates: boolean): RegExp {
   const end = closer.length === 3 ? `^[ \\t]*${closer}` : `\\${closer}`;
   const source = `\\\\.|${end}${interpolates ? '|#\\{' : ''}`;
-  const token = stringTokenPatternCache.get(source) ?? new RegExp(source, 'gm');
-  stringTokenPatternCache.set(source, token);
-  return token;
+  return getOrCreate(stringTokenPatternCache, source, () => new RegExp(source, 'gm'));
 }
 
 /** Called at the end of each comment, string or sigil, and pair of brackets or `do … end`. `depth` counts the delimiters around it. */

@@ -37,3 +37,14 @@ export function multisetDifference<Item>(
     return (left.set(name, (left.get(name) ?? 0) - 1).get(name) ?? 0) < 0;
   });
 }
+
+/** Returns the value for `key`, and first stores the result of `create` if there is none. */
+export function getOrCreate<Key, Value>(
+  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  create: () => NoInfer<Value>,
+): Value {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}

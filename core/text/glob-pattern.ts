@@ -4,6 +4,7 @@
  * start to those at which it may end, so matching takes polynomial time.
  */
 import { expand } from 'brace-expansion';
+import { getOrCreate } from './collections';
 
 type Offsets = ReadonlySet<number>;
 type MatchStep = (starts: Offsets, subject: MatchInput) => Offsets;
@@ -182,12 +183,10 @@ function negatedStep(step: MatchStep, whole: boolean): MatchStep {
 /** Caches the step's result for each start offset, which keeps nested groups polynomial. */
 function cachedStep(step: MatchStep): MatchStep {
   return (starts, subject) => {
-    const known = subject.known.get(step) ?? new Map<number, Offsets>();
-    subject.known.set(step, known);
+    const known = getOrCreate(subject.known, step, () => new Map<number, Offsets>());
     const ends = new Set<number>();
     for (const start of starts) {
-      const found = known.get(start) ?? step(new Set([start]), subject);
-      known.set(start, found);
+      const found = getOrCreate(known, start, () => step(new Set([start]), subject));
       for (const end of found) ends.add(end);
     }
     return ends;

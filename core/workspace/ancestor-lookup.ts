@@ -1,4 +1,6 @@
 /** Lists the ancestor folders in which to look for a file's project and configuration. */
+
+import { getOrCreate } from '../text/collections';
 import type { FileSystem } from './files';
 import { folderOf, pathWithin, placeIn } from './places';
 
@@ -34,9 +36,7 @@ export function createAncestorLookup(files: FileSystem, opened: () => readonly s
   }
 
   function cached(folder: string): Promise<FolderChain> {
-    const chain = known.get(folder) ?? from(folder);
-    known.set(folder, chain);
-    return chain;
+    return getOrCreate(known, folder, () => from(folder));
   }
 
   return async (folder) => {

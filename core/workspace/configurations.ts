@@ -1,6 +1,7 @@
 /** Finds, parses and caches the `.netsplit.json` that applies to a file. */
 import { type Configuration, type ConfigurationError, emptyConfiguration, parseConfiguration } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
+import { getOrCreate } from '../text/collections';
 import type { AncestorLookup } from './ancestor-lookup';
 import { type Baseline, type BrokenBaseline, parseBaseline } from './baseline';
 import type { FileSystem } from './files';
@@ -90,9 +91,7 @@ export function createConfigurations(
   });
 
   function at(file: string): Promise<ConfigurationFile | undefined> {
-    const found = known.get(file) ?? load(file);
-    known.set(file, found);
-    return found;
+    return getOrCreate(known, file, () => load(file));
   }
 
   return {

@@ -7,6 +7,7 @@ import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isProjectFile, isSiblingMixFile, manifestKindOf } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
+import { getOrCreate } from '../text/collections';
 import type { AncestorLookup } from './ancestor-lookup';
 import { type FileSystem, textOf } from './files';
 import { findOuterFiles, nonDeploymentFolder, type OuterFiles } from './outer-files';
@@ -99,9 +100,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
   let generation = 0;
 
   function mixOf(folder: string): Promise<string | undefined> {
-    const text = mixFiles.get(folder) ?? textOf(files, placeIn(folder, 'mix.exs'));
-    mixFiles.set(folder, text);
-    return text;
+    return getOrCreate(mixFiles, folder, () => textOf(files, placeIn(folder, 'mix.exs')));
   }
 
   async function findRoot(folder: string): Promise<string | undefined> {
@@ -114,14 +113,12 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
   }
 
   function rootOf(folder: string): Promise<string | undefined> {
-    const root = roots.get(folder) ?? findRoot(folder);
-    roots.set(folder, root);
-    return root;
+    return getOrCreate(roots, folder, () => findRoot(folder));
   }
 
   function projectAt(root: string): Project {
     const recorder = recorderOf?.(root);
-    const project = projects.get(root) ?? {
+    return getOrCreate(projects, root, () => ({
       root,
       recorder,
       files: new Map(),
@@ -129,9 +126,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),
-    };
-    projects.set(root, project);
-    return project;
+    }));
   }
 
   const isKept = (project: Project): boolean => projects.get(project.root) === project;

@@ -4,6 +4,7 @@ import { isCap, type LintFinding, type LintResult } from '../../core/lint/linter
 import type { Rule } from '../../core/lint/rule';
 import type { ProjectFacts } from '../../core/project/project';
 import type { Review, ReviewInput } from '../../core/review/review';
+import { getOrCreate } from '../../core/text/collections';
 import type { ReadProblem } from '../../core/text/problem';
 import { createLinter, type LintedFile, type Linter } from '../../core/workspace/linting';
 import type { FrozenProject, Projects } from '../../core/workspace/projects';
@@ -45,9 +46,7 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects): 
   return () => {
     const open = new Map<string | undefined, OpenProject>();
     function projectAt(root: string | undefined): OpenProject {
-      const project = open.get(root) ?? openAt(root);
-      open.set(root, project);
-      return project;
+      return getOrCreate(open, root, () => openAt(root));
     }
     return {
       lint(settings, text) {

@@ -9,6 +9,7 @@ import { onceFor } from '../../core/elixir/facts';
 import { withBudget } from '../../core/elixir/step-budget';
 import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRecording } from '../../core/incremental/reads';
 import { ruleBudget } from '../../core/lint/linter';
+import { getOrCreate } from '../../core/text/collections';
 import { changesSince, definesMacro, type Snapshot, useExpansionJson } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
@@ -99,9 +100,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
 
   function note(path: string, question: string, argument: string): void {
     const ofFile = getOrCreateTable(getOrCreateTable(reads, question), path);
-    let read = ofFile.get(argument);
-    if (!read) ofFile.set(argument, (read = { question, argument, path }));
-    noteRead(read);
+    noteRead(getOrCreate(ofFile, argument, () => ({ question, argument, path })));
   }
 
   /** The text and digest of every file seen in this run, by path. */
@@ -224,9 +223,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
 }
 
 function getOrCreateTable<Item>(tables: Map<string, Map<string, Item>>, path: string): Map<string, Item> {
-  let table = tables.get(path);
-  if (!table) tables.set(path, (table = new Map()));
-  return table;
+  return getOrCreate(tables, path, () => new Map());
 }
 
 const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);

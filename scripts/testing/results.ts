@@ -1,5 +1,6 @@
 // Collects the results of a run by file, and prints them.
 import path from 'node:path';
+import { getOrCreate } from '../../core/text/collections';
 import type { Ended } from '../../test/support/events-reporter';
 import { nodeTest, type Outcome, type Run } from './node-test';
 
@@ -76,9 +77,7 @@ export class Results {
   }
 
   private countsOf(file: string): Counts {
-    const counts = this.counts.get(file) ?? { passed: 0, failed: 0, skipped: 0 };
-    this.counts.set(file, counts);
-    return counts;
+    return getOrCreate(this.counts, file, () => ({ passed: 0, failed: 0, skipped: 0 }));
   }
 
   private fail(file: string, test: readonly string[], error: string): void {

@@ -1,5 +1,6 @@
 /** The incremental cache of the commands: only results that an edit can affect are recomputed. See `docs/contributing/analysis.md`. */
 
+import { getOrCreate } from '../../../core/text/collections';
 import { createProjectCache, type ProjectCache } from '../../../host/cache/project';
 import { emptyStoredCache } from '../../../host/cache/stored';
 import type { ParsedArguments } from '../options/arguments';
@@ -28,11 +29,7 @@ export function openCache(files: CacheFiles, cwd: string): Cache {
     if (stored) files.write(key, stored);
   }
   return {
-    of(root) {
-      const cache = open.get(keyOf(root)) ?? createProjectCache(files.read(keyOf(root)) ?? emptyStoredCache);
-      open.set(keyOf(root), cache);
-      return cache;
-    },
+    of: (root) => getOrCreate(open, keyOf(root), () => createProjectCache(files.read(keyOf(root)) ?? emptyStoredCache)),
     save: (root) => save(keyOf(root)),
     close() {
       for (const key of open.keys()) save(key);

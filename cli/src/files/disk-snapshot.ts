@@ -1,5 +1,6 @@
 /** A consistent view of the disk for one run: caches each directory and file on first read, and allows in-memory overrides. */
 
+import { getOrCreate } from '../../../core/text/collections';
 import type { ReadResult } from '../../../core/workspace/files';
 import { type Disk, disk } from '../../../host/disk';
 
@@ -15,16 +16,8 @@ export function createCachingDisk(): CachingDisk {
   const sources = new Map<string, ReadResult>();
   return {
     ...disk,
-    list(directory) {
-      const listing = listings.get(directory) ?? disk.list(directory);
-      listings.set(directory, listing);
-      return listing;
-    },
-    read(file) {
-      const source = sources.get(file) ?? disk.read(file);
-      sources.set(file, source);
-      return source;
-    },
+    list: (directory) => getOrCreate(listings, directory, () => disk.list(directory)),
+    read: (file) => getOrCreate(sources, file, () => disk.read(file)),
     release: (file) => void sources.delete(file),
     put: (file, source) => void sources.set(file, source),
   };

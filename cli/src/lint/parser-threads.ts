@@ -7,6 +7,7 @@ import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_thread
 import type { PerformanceOptions } from '../../../core/analysis/sources/project-sources';
 import { summarise } from '../../../core/analysis/summaries/summary';
 import type { PackedTree } from '../../../core/elixir/read';
+import { getOrCreate } from '../../../core/text/collections';
 import { useExpansionJson } from '../../../host/cache/changes';
 import { decode } from '../../../host/cache/encoding';
 import {
@@ -91,11 +92,7 @@ export function createParserThreads(program: string, jobs: number | undefined): 
     summarise(files) {
       for (const batch of started) batch.port.postMessage(files.flatMap(({ text }) => indexIn(batch, text)) satisfies SummaryRequest);
     },
-    treeOf(text, parse) {
-      const tree = trees.get(text) ?? parsedElsewhere(text) ?? parse(text);
-      trees.set(text, tree);
-      return tree;
-    },
+    treeOf: (text, parse) => getOrCreate(trees, text, () => parsedElsewhere(text) ?? parse(text)),
     derivedAhead({ path, text }, derive, macros) {
       const job = derive === summarise ? announced.get(text) : undefined;
       if (job?.files[job.index]?.path !== path) return undefined;

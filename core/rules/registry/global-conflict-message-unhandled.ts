@@ -9,6 +9,7 @@ import { callsTo, enclosing, exprsIn, type FileFacts, functionClauseOf, type Mod
 import { atomOrTagOf, type Call, type Clause, type Expr, isAtom, labelOf } from '../../elixir/ir';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { lookupFunctions, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
+import { getOrCreate } from '../../text/collections';
 import { onlyChoosesWinner } from './analysis/resolvers';
 
 /** Maps each `:global` resolver that notifies instead of killing to the size of the tuple that it sends. */
@@ -82,9 +83,7 @@ function mayRunInState(file: FileFacts, e: Expr, atoms: ReadonlySet<string>, kno
   if (!own.def.callback) {
     const key = `${own.def.name}/${own.def.arity} ${hops}`;
     const callers = hops > 0 && !known.has(key) ? localCallsOf(file, own.def) : [];
-    const mayRun = known.get(key) ?? (callers.length === 0 || callers.some((call) => mayRunInState(file, call, atoms, known, hops - 1)));
-    known.set(key, mayRun);
-    return mayRun;
+    return getOrCreate(known, key, () => callers.length === 0 || callers.some((call) => mayRunInState(file, call, atoms, known, hops - 1)));
   }
   const takesState = ({ patterns }: Clause): boolean => {
     const tested = patterns.slice(-1).flatMap(testedValuesIn);

@@ -1,4 +1,6 @@
 /** Checks that each cluster-wide name has one live holder known to every node, and that no former holder keeps running unregistered. */
+
+import { getOrCreate } from '../../../core/text/collections';
 import type { Holder, Label, Look, Pid, Process } from '../../history/drill';
 import type { Place } from '../../history/place';
 import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
@@ -94,9 +96,7 @@ const holdersOfLooks = new WeakMap<Look['names'], ReadonlyMap<string, Pid>>();
 /** The holder of each name as one node sees it, by `nameKey`. */
 function holdersIn(look: Look | undefined): ReadonlyMap<string, Pid> {
   const names = look?.names ?? [];
-  const holders = holdersOfLooks.get(names) ?? new Map(names.map((holder) => [nameKey(holder), holder.pid]));
-  holdersOfLooks.set(names, holders);
-  return holders;
+  return getOrCreate(holdersOfLooks, names, () => new Map(names.map((holder) => [nameKey(holder), holder.pid])));
 }
 
 export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>): string {

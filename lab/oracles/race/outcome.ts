@@ -1,6 +1,7 @@
 /** Normalizes a run's outcome for comparison, masking ids, exact times and other values that differ between runs of one order. */
 
 import { checksum } from '../../../core/text/checksum';
+import { getOrCreate } from '../../../core/text/collections';
 import { idRange } from '../../history/ids';
 import type { Answer, History, Rows, Run, Side, Term } from '../../history/race';
 import { classOf, type ResultClass } from '../../history/result';
@@ -36,9 +37,7 @@ export const sides: readonly Side[] = ['a', 'b'];
 const normalizerCache = new WeakMap<History, OutcomeNormalizer>();
 
 export function outcomeNormalizerOf(history: History): OutcomeNormalizer {
-  const outcomes = normalizerCache.get(history) ?? createOutcomeNormalizer(history);
-  normalizerCache.set(history, outcomes);
-  return outcomes;
+  return getOrCreate(normalizerCache, history, () => createOutcomeNormalizer(history));
 }
 
 function createOutcomeNormalizer(history: History): OutcomeNormalizer {
@@ -55,11 +54,8 @@ function createOutcomeNormalizer(history: History): OutcomeNormalizer {
     repeats.filter(([x, y]) => stepSignature(x) === stepSignature(y)).flatMap(([x, y]) => differingPaths(history, x, y, settle)),
   );
   const cache = new WeakMap<Run, Outcome>();
-  const of = (run: Run): Outcome => {
-    const outcome = cache.get(run) ?? outcomeOf(history, run, (path, text) => (masked.has(path) ? '<varies>' : settle(path, text)), true);
-    cache.set(run, outcome);
-    return outcome;
-  };
+  const of = (run: Run): Outcome =>
+    getOrCreate(cache, run, () => outcomeOf(history, run, (path, text) => (masked.has(path) ? '<varies>' : settle(path, text)), true));
   return {
     of,
     masked: [...masked].sort(),

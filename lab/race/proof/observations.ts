@@ -1,4 +1,6 @@
 /** Collects observations from each scenario's runs besides its failures: exceptions, including accepted ones, and the tables written. */
+
+import { getOrCreate } from '../../../core/text/collections';
 import type { Answer } from '../../history/race';
 import { classOf, isError } from '../../history/result';
 import type { Stage } from '../runner';
@@ -33,9 +35,7 @@ export class ObservationLog {
   readonly #all = new Map<string, ScenarioObservations>();
 
   of({ id }: Scenario): ScenarioObservations {
-    const sighting = this.#all.get(id) ?? { mishaps: new Set(), tables: new Set(), refused: new Set() };
-    this.#all.set(id, sighting);
-    return sighting;
+    return getOrCreate(this.#all, id, () => ({ mishaps: new Set(), tables: new Set(), refused: new Set() }));
   }
 
   watch(stage: Stage, scenario: Scenario): Stage {
