@@ -2,7 +2,6 @@
 
 import { diffLines } from 'diff';
 import { once } from '../../../core/incremental/reads';
-import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
 import type { ProjectFacts } from '../../../core/project/project';
 import { adviceForCaller, raceAdviceOf } from '../../../core/race-fixes/advice';
@@ -35,7 +34,6 @@ export async function candidatesFor(
   failures: readonly RaceFailure[],
   saved: SavedProject,
   edited: ReadonlyMap<string, string> = new Map(),
-  onRefusal?: (refusal: Refusal) => void,
   areSeenEdited = false,
 ): Promise<CandidatesAndAdvice> {
   const evidence = failures.flatMap((failure) => failure.evidence ?? []);
@@ -59,7 +57,7 @@ export async function candidatesFor(
   try {
     const advice = adviceForCaller(scene, evidence);
     if (advice) return { candidates: [], remedy: advice };
-    return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
+    return { ...none, candidates: [...candidatesOf(scene, evidence, context), ...suggested] };
   } catch (error) {
     // A bug in building one edit must not discard the report of a long run.
     return { candidates: suggested, remedy: `${none.remedy} Netsplit failed to build that edit, which is a bug: ${error}` };

@@ -23,7 +23,6 @@ export interface LayoutDraft {
 export interface Layout {
   /** Formats the changed lines. A draft with a syntax error is returned as is. With `isConfined`, neighbouring lines are not adjusted. */
   layOut(draft: LayoutDraft, width: number, isConfined?: boolean): LayoutDraft;
-  parses(text: string): boolean;
 }
 
 /** The most formatting steps per draft. Each step reformats one construct, and real edits need only a few. */
@@ -32,7 +31,6 @@ const maxSteps = 60;
 export async function loadLayout(): Promise<Layout> {
   const { read } = await loadParser();
   return {
-    parses: (text) => !read(text).broken,
     layOut(first, width, isConfined = false) {
       let draft = first;
       let tree = read(draft.text);

@@ -13,8 +13,7 @@ export interface HolderStateSample {
 
 export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   readonly firstSeenAt: number;
-  lastSeenAt: number;
-  /** The name's holders at `lastSeenAt`. */
+  /** The name's holders when it was last seen. */
   last: readonly Pid[];
   /** Every holder that the name has had. The process is undefined for an `at_most_one` role, whose holder is a node. */
   readonly holders: Map<Pid, Process | undefined>;

@@ -13,7 +13,6 @@ export function updateNameRecords(
     const [first] = holders;
     if (!first) continue;
     const record = state.names.get(key) ?? newRecord(first, state.at);
-    record.lastSeenAt = state.at;
     record.last = holders.map(({ pid }) => pid);
     record.heldSince = new Map(record.last.map((pid) => [pid, record.heldSince.get(pid) ?? state.at]));
     record.isLasting ||= [...record.heldSince.values()].some((since) => state.lookedSince - since >= minLastingHoldMs);
@@ -50,7 +49,7 @@ function holderMissedLook({ looks }: ClusterState, { last }: NameRecord): boolea
 
 function newRecord({ registry, name }: Holder, at: number): NameRecord {
   const unheld = { last: [], samples: [], holders: new Map(), heldSince: new Map(), exits: new Map() };
-  return { registry, name, firstSeenAt: at, lastSeenAt: at, ...unheld, isLasting: false, releasedWithoutFault: false };
+  return { registry, name, firstSeenAt: at, ...unheld, isLasting: false, releasedWithoutFault: false };
 }
 
 /** An exit within this time after a supervisor on its node exceeded its restart limit never counts as the process finishing its work. */

@@ -72,7 +72,7 @@ export function chooseFindingsToFix(
         }),
         async editsFor(failures, texts, areSeenEdited) {
           try {
-            const { candidates, remedy: advice } = await candidatesFor(failures, saved, texts, undefined, areSeenEdited);
+            const { candidates, remedy: advice } = await candidatesFor(failures, saved, texts, areSeenEdited);
             if (!areSeenEdited) chosen.remedy = advice;
             built.push(...candidates);
             return await withCallers(candidates, saved, texts);

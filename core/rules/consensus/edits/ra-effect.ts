@@ -34,7 +34,6 @@ interface SideEffectSite {
   readonly effect: string;
   /** The statement that contains the call: the call itself, or an enclosing `if` or loop. */
   readonly statement: Expr;
-  readonly helper?: FunctionDef | undefined;
 }
 
 /** Suggests returning the calls as effects from every `apply/3` clause that runs them. Offered only if all can be converted. */
@@ -51,7 +50,7 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
       const effect = run.every((each) => effectOf(file, clause, each)) && effectOf(file, clause, call);
       const statement = discardingStatement(file, call);
       if (!effect || !statement) return [];
-      sites.push({ call, effect, statement, helper });
+      sites.push({ call, effect, statement });
       if (helper?.kind === 'defp') helpers.add(helper);
     }
     const returned = sites.length > 0 ? returnEffects(file, clause, sites) : [];
