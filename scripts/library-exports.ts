@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { chunksOf } from '../lab/nodes/beam';
 import { root } from './root';
 
 const exportsTsvPath = path.join(root, 'core/libraries/exports.tsv');
@@ -70,17 +71,6 @@ function readBeam(bytes: Buffer): { module: string; exports: { name: string; ari
     module: module.startsWith('Elixir.') ? module.slice('Elixir.'.length) : `:${module}`,
     exports: exports.filter(({ name }) => !/^(?:__|module_info$|behaviour_info$)/.test(name)),
   };
-}
-
-/** Splits a BEAM file into its chunks. Each has a 4-byte name and a 4-byte size, and is padded to a multiple of 4 bytes. */
-function chunksOf(bytes: Buffer): Map<string, Buffer> {
-  const chunks = new Map<string, Buffer>();
-  for (let at = 12; at + 8 <= bytes.length; ) {
-    const size = bytes.readUInt32BE(at + 4);
-    chunks.set(bytes.toString('latin1', at, at + 4), bytes.subarray(at + 8, at + 8 + size));
-    at += 8 + Math.ceil(size / 4) * 4;
-  }
-  return chunks;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
 import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
-import { exists } from '../workspace/folders';
+import { exists, mixFolderAbove } from '../workspace/folders';
 import type { ToolName } from './tools';
 
 export interface SavedLabFile {
@@ -45,17 +45,10 @@ export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<voi
 
 /** Saves a race or drill file in the Mix project that contains the finding. */
 export async function saveForFinding({ uri, ...file }: ReproduceArguments): Promise<SavedLabFile | undefined> {
-  const root = await mixProjectOf(Uri.parse(uri, true));
+  const root = await mixFolderAbove(Uri.parse(uri, true));
   if (root) return saveLabFile(root, file);
   void window.showErrorMessage('Races and drills run in a Mix project, and there is no mix.exs above this file.');
   return undefined;
-}
-
-/** The nearest folder above the file that has a `mix.exs`. */
-async function mixProjectOf(file: Uri): Promise<Uri | undefined> {
-  const folder = Uri.joinPath(file, '..');
-  if (folder.path === file.path) return undefined;
-  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixProjectOf(folder);
 }
 
 /** Returns the file's text, or undefined if it cannot be read. */

@@ -8,19 +8,13 @@ import type { ProjectFacts } from '../../../design/code/types';
 import { releaseSetupIn } from '../design/analysis';
 import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
-import { exists } from '../workspace/folders';
+import { mixFolderAbove } from '../workspace/folders';
 
 /** A cache for the texts of the migrations. They are read only with one. */
 type Migrations = Map<string, string | undefined>;
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
-}
-
-async function mixFolderAbove(file: Uri): Promise<Uri | undefined> {
-  const folder = Uri.joinPath(file, '..');
-  if (folder.path === file.path) return undefined;
-  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixFolderAbove(folder);
 }
 
 export function readTextOrUndefined(file: Uri): Promise<string | undefined> {

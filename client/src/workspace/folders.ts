@@ -1,5 +1,5 @@
 /** Helpers for workspace folders and URIs. */
-import { FileSystemError, type Uri, type WorkspaceFolder, window, workspace } from 'vscode';
+import { FileSystemError, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 
 /** Returns the only open folder, or lets the user pick among several. If none is open, shows `why` as an error and returns undefined. */
 export async function chooseFolder(placeHolder: string, why: string): Promise<WorkspaceFolder | undefined> {
@@ -25,4 +25,11 @@ export async function exists(file: Uri): Promise<boolean> {
 export function pathWithin({ path: folder }: Uri, { path }: Uri): string | undefined {
   const prefix = folder.replace(/\/?$/, '/');
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
+}
+
+/** The nearest folder above the file that has a `mix.exs`. */
+export async function mixFolderAbove(file: Uri): Promise<Uri | undefined> {
+  const folder = Uri.joinPath(file, '..');
+  if (folder.path === file.path) return undefined;
+  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixFolderAbove(folder);
 }
