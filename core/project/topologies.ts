@@ -197,11 +197,7 @@ function isOption(item: Expr): boolean {
   return libcluster.topologyKeys.includes(key) || configKeys.has(key) || nearest(key, libcluster.topologyKeys) !== undefined;
 }
 
-interface TopologyName {
-  readonly name: string;
-  readonly nameRange?: Range;
-  readonly range: Range;
-}
+type TopologyName = Pick<TopologyExpr, 'name' | 'nameRange' | 'range'>;
 
 /** Returns the name of a topology's option list: from `name: [...]`, `{:name, [...]}`, a `put` call, or the variable that holds it. */
 function topologyNameOf(file: FileFacts, options: Expr): TopologyName {

@@ -34,12 +34,7 @@ export interface ScannedLog extends Log {
   readonly knownLines: number;
 }
 
-interface Row {
-  readonly text: string;
-  readonly time: number | undefined;
-  readonly line: number;
-  readonly source: string;
-}
+type Row = Pick<LogMatch, 'text' | 'time' | 'line' | 'source'>;
 
 type MutableLogMatch = { -readonly [key in keyof LogMatch]: LogMatch[key] };
 

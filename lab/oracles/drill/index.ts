@@ -5,7 +5,7 @@ import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import { blindSpotsOf } from './blind-spots';
 import type { ClusterState } from './cluster-state';
-import { comparisonProblem, unmeasuredProblem, violationProblems } from './consistency/problems';
+import { comparisonProblem, type TimedProblem, unmeasuredProblem, violationProblems } from './consistency/problems';
 import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodeOracle } from './dead-nodes';
 import { deadlockOracle } from './deadlock';
@@ -93,10 +93,7 @@ function withDownNodesCaveat(problem: Problem, down: ReadonlySet<Label>): Proble
 }
 
 /** A confirmed problem, with its time, scenario and preceding fault. */
-export interface DetectedProblem {
-  readonly problem: Problem;
-  readonly at: number;
-  readonly scenario: ScenarioName;
+export interface DetectedProblem extends TimedProblem {
   /** The last fault event before the problem. */
   readonly fault: ClusterState['fault'];
   /** Whether the problem outlasted the wait for the cluster to settle. */

@@ -25,15 +25,11 @@ export interface Damage {
   readonly total?: { readonly column: string; readonly got: number; readonly wanted: number };
 }
 
-export interface RetryFailure {
+export interface RetryFailure extends RetryComparison {
   readonly status: 'fail';
-  readonly run: Run;
   readonly damages: readonly Damage[];
-  readonly actual: Outcome;
   /** A reference run in which the call ran once without a crash. `expected` is that run's outcome. */
   readonly whole: Run;
-  readonly expected: Outcome;
-  readonly keys: History['keys'];
 }
 
 export type RetryVerdict =

@@ -1,7 +1,7 @@
 /** Measures what each side of a cut did with reads and writes. */
 import type { MeasuredSide } from '../../../../core/text/sides';
 import type { Label, ScenarioName, Timeline } from '../../../history/drill';
-import { isBriefCut } from '../partitions';
+import { isBriefCut, type Partition } from '../partitions';
 import { type StoreCall, storeCallsOf } from './calls';
 import { violationsIn } from './linearizable';
 
@@ -14,12 +14,7 @@ export interface MeasuredCut {
   readonly isBypassed: boolean;
 }
 
-interface Cut {
-  readonly scenario: ScenarioName;
-  readonly sides: readonly (readonly Label[])[];
-  readonly since: number;
-  until: number;
-}
+type Cut = Pick<Partition, 'scenario' | 'sides' | 'since' | 'until'>;
 
 const minCalls = 3;
 /** A call that has waited this long when the cut ends counts as failed. A younger one says nothing. */
