@@ -1,4 +1,6 @@
 /** Reads the records of one run of `probe.exs` into a `Report`. */
+
+import { tryOrUndefined } from '../../core/text/attempt';
 import type {
   ClockSample,
   DialResult,
@@ -25,12 +27,8 @@ const asSortedTexts = (value: unknown): readonly string[] => [...new Set(asArray
 
 /** Decodes percent-encoded text. Replaces control and format characters, because the result is printed to a terminal. */
 function decode(encoded: string): string {
-  let decoded = encoded;
-  try {
-    decoded = decodeURIComponent(encoded);
-  } catch {
-    // Keep invalid UTF-8 percent-encoded.
-  }
+  // Keep invalid UTF-8 percent-encoded.
+  const decoded = tryOrUndefined(() => decodeURIComponent(encoded)) ?? encoded;
   return decoded.replace(/[\p{Cc}\p{Cf}]/gu, '\uFFFD');
 }
 

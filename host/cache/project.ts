@@ -9,6 +9,7 @@ import { onceFor } from '../../core/elixir/facts';
 import { withBudget } from '../../core/elixir/step-budget';
 import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRecording } from '../../core/incremental/reads';
 import { ruleBudget } from '../../core/lint/linter';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
 import { changesSince, definesMacro, type Snapshot, useExpansionJson } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
@@ -176,11 +177,8 @@ export function createProjectCache(before: StoredCache): ProjectCache {
       const encoded = encodedOf(source.path, name);
       if (encoded) return decode(encoded);
       const data = make();
-      try {
-        getOrCreateTable(derived, source.path).set(name, encode(data));
-      } catch {
-        // The data cannot be serialised, so each run derives it again.
-      }
+      // If the data cannot be serialised, each run derives it again.
+      tryOrUndefined(() => getOrCreateTable(derived, source.path).set(name, encode(data)));
       return data;
     },
     find<Value>(slot: CacheSlot) {

@@ -1,6 +1,7 @@
 /** Starts child processes that are killed when this process ends, even by `kill -9`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
+import { tryOrUndefined } from '../../core/text/attempt';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -39,11 +40,8 @@ const watchdog = `
   exec "$@" 5>&-`;
 
 export function killGroup(leader: number): void {
-  try {
-    process.kill(-leader, 'SIGKILL');
-  } catch {
-    // The group is already gone.
-  }
+  // The group may be gone already.
+  tryOrUndefined(() => process.kill(-leader, 'SIGKILL'));
 }
 
 /** The child has its own process group, so Ctrl-C reaches only the CLI, which decides when the nodes stop. */

@@ -1,6 +1,7 @@
 /** Decides, from the action's inputs and the workflow's event, which commands to run and which folders to cache. */
 import { existsSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { digestOf } from '../../../host/cache/digest';
 import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
@@ -87,9 +88,6 @@ export function writePlan(): void {
 
 /** Creates the folder in advance, because actions/cache warns if it finds nothing to save, as after a shard with nothing to run. */
 function createCacheFolder(folder: string): void {
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-  } catch {
-    // A command that needs the folder reports why it cannot be written.
-  }
+  // A command that needs the folder reports why it cannot be written.
+  tryOrUndefined(() => mkdirSync(folder, { recursive: true, mode: 0o700 }));
 }

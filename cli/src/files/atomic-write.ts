@@ -18,6 +18,7 @@ import {
   writeSync,
 } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { readRegularFile } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 
@@ -134,9 +135,6 @@ function hasContent(file: string, content: Buffer): boolean {
 function keepOwner(file: string, { uid, gid }: Stats): void {
   const created = statSync(file);
   if (created.uid === uid && created.gid === gid) return;
-  try {
-    chownSync(file, uid, gid);
-  } catch {
-    // The file then belongs to the current user, as with any editor that replaces files.
-  }
+  // If this fails, the file belongs to the current user, as with any editor that replaces files.
+  tryOrUndefined(() => chownSync(file, uid, gid));
 }

@@ -121,12 +121,9 @@ type ValueDifference = readonly [path: string, got: string, wanted: string];
 /** Returns the actual and expected values to show. For long JSON documents, returns only the members that differ. */
 function valueDifferencesOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly ValueDifference[] {
   const isLong = Math.max(got.length, wanted.length) > maxValueLength && !isSecretColumn(table, column);
-  const parts = isLong ? jsonDifferences(tryParseJson(got), tryParseJson(wanted), '', hide) : [];
+  const parsed = (text: string): unknown => tryOrUndefined(() => JSON.parse(text));
+  const parts = isLong ? jsonDifferences(parsed(got), parsed(wanted), '', hide) : [];
   return parts.length > 0 ? parts : [['', shownValue(table, column, got, hide), shownValue(table, column, wanted, hide)]];
-}
-
-function tryParseJson(text: string): unknown {
-  return tryOrUndefined(() => JSON.parse(text));
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
