@@ -1,5 +1,6 @@
 /** Finds distributed libraries that the project depends on transitively, according to `mix.lock`. */
 
+import { reachedFrom } from '../analysis/values/data-flow';
 import { packageOf } from '../libraries/functions';
 import { readLockedDependencies } from '../libraries/versions';
 import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
@@ -23,11 +24,8 @@ function isDistributed(name: string): boolean {
 export function wrappingDependenciesOf(readings: readonly AnalysedProject[]): readonly WrappingDependency[] {
   const locks = readings[0]?.project.deploymentFiles.filter(({ kind, path }) => kind === 'lock' && !path.startsWith('../')) ?? [];
   const locked = new Map(locks.flatMap(({ text }) => [...readLockedDependencies(text)]));
-  const behind = (wrapper: string): readonly string[] => {
-    const reached = new Set(locked.get(wrapper));
-    for (const name of reached) if (!isDistributed(name)) for (const next of locked.get(name) ?? []) reached.add(next);
-    return [...reached].filter(isDistributed);
-  };
+  const behind = (wrapper: string): readonly string[] =>
+    [...reachedFrom(locked.get(wrapper) ?? [], (name) => (isDistributed(name) ? [] : (locked.get(name) ?? [])))].filter(isDistributed);
   const required = new Set([...locked.values()].flatMap((names) => names ?? []));
   const isDeclared = (name: string): boolean => readings.some(({ project }) => project.dependencies.get(name)?.place);
   const orphans = [...locked.keys()].filter((name) => !required.has(name) && !isDeclared(name));

@@ -2,6 +2,7 @@
 
 import { isOneOf } from '../../text/one-of';
 import { overlaps, type Range } from '../../text/positions';
+import { firstFound } from '../facts';
 import type { SyntaxNode } from '../node';
 import { breakFn } from './blocks';
 import {
@@ -51,11 +52,7 @@ function breakWithin(line: LongLine, node: SyntaxNode, nesting: number): LayoutS
   // Start with the last child that begins within the width, since that is the one that overflows.
   const kids = node.kids.filter((kid) => overlaps(kid, line));
   const fitting = kids.filter(({ start }) => start < line.start || fitsUpTo(line, start + 1));
-  for (const kid of fitting.reverse()) {
-    const step = breakWithin(line, kid, closingColumnOf(line, node, kid, nesting));
-    if (step) return step;
-  }
-  return undefined;
+  return firstFound(fitting.reverse(), (kid) => breakWithin(line, kid, closingColumnOf(line, node, kid, nesting)));
 }
 
 function closingColumnOf(line: LongLine, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
