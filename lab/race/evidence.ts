@@ -7,12 +7,9 @@ import { durableSteps } from '../oracles/race/durable';
 import { sides } from '../oracles/race/outcome';
 import { conditionsOf, expectsSeveralRows } from './conditions';
 import { staleReadOf } from './culprit';
+import type { Stage } from './runner';
 
-interface EvidenceContext {
-  readonly names: Readonly<Record<Side, string>>;
-  readonly isSqlite?: boolean;
-  tables(): readonly Table[];
-}
+type EvidenceContext = Pick<Stage, 'names' | 'isSqlite' | 'tables'>;
 
 export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: EvidenceContext, lostIn?: string): Evidence {
   const stale = staleReadOf(run.steps, lostIn)?.read;
