@@ -34,7 +34,7 @@ const node: Tarball = {
 };
 
 /** Increment to force a reinstall when the installed files change but the versions do not. */
-const layoutVersion = 1;
+const layoutVersion = 2;
 
 const cache = path.resolve('.vscode-server');
 const home = path.join(cache, `vscode-${vscode.version}-node-${node.version}-${layoutVersion}`);
