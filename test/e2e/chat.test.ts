@@ -183,7 +183,11 @@ step('the hover has the assistant’s words as plain text, and its link leads th
       ['create_file', { filePath: path.join(folder, file), content: drill }],
       ['netsplit_drill', { files: [file], offline: true }],
     ],
-    () => response().getByText('Allow in this Session').click(),
+    async () => {
+      // VS Code asks before the run, and again before it passes the result to the model.
+      await response().getByText('Allow in this Session').click();
+      await response().getByText('Allow Without Review in this Session').click(labTimeout);
+    },
   );
   assert.match(text, /## Method.*An assistant suspects this bug.*lib\/mailer\.ex:3: \*\*Twice.*Steps: Each node sends\./s);
   const result = results.at(-1) ?? '';
