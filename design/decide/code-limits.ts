@@ -215,7 +215,7 @@ function raftLimitsOf(kind: KindId, option: OptionId, answers: Answers, recipe: 
 export function limitTextOf({ kind, answers }: UseCase, id: OptionId, option: Option): string | undefined {
   const { most = {}, mostAbove, recipe = kind, connected } = option;
   const raft = raftLimitsOf(kind, id, answers, recipe);
-  const orders = raft?.isBounded ? ` An order is two changes. At most ${raftRates.remembered} may be deliveries.` : '';
+  const orders = raft?.isBounded ? ` An order is two changes. Deliveries: ${raftRates.remembered} changes a second.` : '';
   if (raft) return `${amountOf('writesPerSecond', raft.lasting)}, or ${thousandsFormat.format(raft.peak)} in a short peak.${orders}`;
   // A leader's lease takes the same few commands at any load.
   if (id === 'ra') return undefined;
