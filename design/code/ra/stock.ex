@@ -9,7 +9,8 @@ defmodule MyApp.Thing do
   After that, its id counts as a new order's.
   """
 
-  alias MyApp.Thing.{Machine, Raft}
+  alias MyApp.Thing.Machine
+  alias MyApp.Thing.Raft
 
   @remembered :timer.hours(1)
 
