@@ -121,6 +121,19 @@ defmodule Netsplit.Rewrite do
 
   defp atom_entry(name, _), do: <<8, byte_size(name), name::binary>>
 
+  @doc "The debug info of an Elixir module, in which macros, aliases and imports are expanded."
+  @spec elixir_debug_info(binary) :: map | nil
+  def elixir_debug_info(beam) do
+    case :beam_lib.chunks(beam, [:debug_info]) do
+      {:ok, {_, [debug_info: {_, _, {:elixir_v1, module, _}}]}} -> module
+      _other -> nil
+    end
+  end
+
+  @doc "The functions and macros in `elixir_debug_info/1`. Without it, there are none."
+  @spec definitions(binary) :: [{{atom, arity}, atom, keyword, [tuple]}]
+  def definitions(beam), do: elixir_debug_info(beam)[:definitions] || []
+
   @spec forms(binary) :: {:ok, [form]} | {:error, String.t()}
   def forms(beam) do
     with {:ok, {module, [debug_info: {:debug_info_v1, backend, data}]}} <-

@@ -1,8 +1,8 @@
 defmodule Netsplit.Drill.Messages do
   @moduledoc "Lists the messages that the user's servers have a clause for, and where they are sent."
 
-  alias Netsplit.Cache
-  alias Netsplit.Drill.{Outline, Places}
+  alias Netsplit.{Cache, Rewrite}
+  alias Netsplit.Drill.Places
 
   @message_callbacks [handle_call: 3, handle_cast: 2, handle_info: 2]
 
@@ -33,8 +33,7 @@ defmodule Netsplit.Drill.Messages do
     # GenServer`.
     all =
       for {module, file} <- files,
-          {function, _kind, _meta, clauses} <-
-            Outline.elixir_debug_info(File.read!(file))[:definitions] || [],
+          {function, _kind, _meta, clauses} <- Rewrite.definitions(File.read!(file)),
           {meta, arguments, guards, body} <- clauses,
           meta[:file] == nil and meta[:line] != nil,
           do: %{

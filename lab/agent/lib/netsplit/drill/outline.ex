@@ -15,12 +15,12 @@ defmodule Netsplit.Drill.Outline do
     {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
 
     {line, facts} =
-      case {elixir_debug_info(beam), beam} do
-        {%{definitions: definitions} = module, _} ->
+      case Netsplit.Rewrite.elixir_debug_info(beam) do
+        %{definitions: definitions} = module ->
           line = module[:line] || :erl_anno.line(module[:anno] || 1)
           {line, Enum.flat_map(definitions, &definition_facts/1)}
 
-        {nil, beam} ->
+        nil ->
           {1,
            with(
              {:ok, forms} <- Netsplit.Rewrite.forms(beam),
@@ -30,15 +30,6 @@ defmodule Netsplit.Drill.Outline do
       end
 
     %{source: to_string(info[:source]), line: line, facts: List.keysort(facts, 1)}
-  end
-
-  @doc "The debug info of an Elixir module, in which macros, aliases and imports are expanded."
-  @spec elixir_debug_info(binary) :: map | nil
-  def elixir_debug_info(beam) do
-    case :beam_lib.chunks(beam, [:debug_info]) do
-      {:ok, {_, [debug_info: {_, _, {:elixir_v1, module, _}}]}} -> module
-      _other -> nil
-    end
   end
 
   @doc """

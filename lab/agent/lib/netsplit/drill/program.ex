@@ -8,7 +8,7 @@ defmodule Netsplit.Drill.Program do
   """
 
   alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Script, Text}
-  alias Netsplit.{Result, Source}
+  alias Netsplit.{Result, Rewrite, Source}
 
   @expressions_module Netsplit.Drill.Expressions
   @rebuilt_module Netsplit.Drill.OwnVersion
@@ -137,7 +137,7 @@ defmodule Netsplit.Drill.Program do
 
   # Returns the macro-expanded AST of each drill expression, and of the file's helper functions.
   defp expanded_code(beam) do
-    definitions = (Outline.elixir_debug_info(beam) || %{})[:definitions] || []
+    definitions = Rewrite.definitions(beam)
 
     bodies =
       for {{name, _}, _, _, clauses} <- definitions, {_, _, _, body} <- clauses, do: {name, body}

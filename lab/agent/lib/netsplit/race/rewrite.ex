@@ -64,15 +64,7 @@ defmodule Netsplit.Race.Rewrite do
   end
 
   # The compiler turns `send/2` into an instruction.
-  defp sends?(beam) do
-    case :beam_lib.chunks(beam, [:debug_info]) do
-      {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: definitions}, _}}]}} ->
-        mentions_send?(definitions)
-
-      _other ->
-        false
-    end
-  end
+  defp sends?(beam), do: mentions_send?(Rewrite.definitions(beam))
 
   defp mentions_send?({:., _, [:erlang, :send]}), do: true
   defp mentions_send?(ast) when is_tuple(ast), do: mentions_send?(Tuple.to_list(ast))

@@ -139,10 +139,10 @@ defmodule Netsplit.Race.Uses do
 
   defp definitions(module) do
     with true <- user_module?(module),
-         {_, beam, _} <- :code.get_object_code(module),
-         {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
-           :beam_lib.chunks(beam, [:debug_info]) do
-      Map.new(all, fn {function, _kind, _meta, clauses} -> {function, clauses} end)
+         {_, beam, _} <- :code.get_object_code(module) do
+      Map.new(Netsplit.Rewrite.definitions(beam), fn {function, _kind, _meta, clauses} ->
+        {function, clauses}
+      end)
     else
       _ -> %{}
     end

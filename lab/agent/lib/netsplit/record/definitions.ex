@@ -6,15 +6,11 @@ defmodule Netsplit.Record.Definitions do
   @doc "Returns no clauses for a module without Elixir's debug info."
   @spec clauses(module) :: [clause]
   def clauses(module) do
-    with {_, beam, _} <- :code.get_object_code(module),
-         {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
-           :beam_lib.chunks(beam, [:debug_info]) do
-      for {{name, _}, kind, _, clauses} when kind in [:def, :defp] <- all,
-          {meta, parameters, _, body} <- clauses,
-          do: %{name: name, line: meta[:line], parameters: parameters, body: body}
-    else
-      _ -> []
-    end
+    for {_, beam, _} <- [:code.get_object_code(module)],
+        {{name, _}, kind, _, clauses} when kind in [:def, :defp] <-
+          Netsplit.Rewrite.definitions(beam),
+        {meta, parameters, _, body} <- clauses,
+        do: %{name: name, line: meta[:line], parameters: parameters, body: body}
   end
 
   @doc "Every expression and pattern in the clauses, at any depth."

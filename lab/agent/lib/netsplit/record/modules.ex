@@ -7,7 +7,7 @@ defmodule Netsplit.Record.Modules do
   interfaces and changes are recorded through their actions.
   """
 
-  alias Netsplit.Changes
+  alias Netsplit.{Changes, Rewrite}
   alias Netsplit.Race.Operations
   alias Netsplit.Record.{Facades, Factories}
 
@@ -61,7 +61,7 @@ defmodule Netsplit.Record.Modules do
       {:spark_is, 0} in plain ->
         names =
           Netsplit.Cache.fetch("#{module}.written", :erlang.md5(beam), fn ->
-            explicit_function_names(beam)
+            for {{name, _}, :def, meta, _} <- Rewrite.definitions(beam), !meta[:context], do: name
           end)
 
         Enum.filter(plain, &(elem(&1, 0) in names)) ++ others
@@ -71,16 +71,6 @@ defmodule Netsplit.Record.Modules do
 
       true ->
         chunks[:exports]
-    end
-  end
-
-  defp explicit_function_names(beam) do
-    case :beam_lib.chunks(beam, [:debug_info]) do
-      {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} ->
-        for {{name, _}, :def, meta, _} <- all, meta[:context] == nil, do: name
-
-      _ ->
-        []
     end
   end
 
@@ -156,7 +146,7 @@ defmodule Netsplit.Record.Modules do
 
   defp forms(module) do
     with {_, beam, _} <- :code.get_object_code(module),
-         {:ok, forms} <- Netsplit.Rewrite.forms(beam) do
+         {:ok, forms} <- Rewrite.forms(beam) do
       forms
     else
       _ -> []

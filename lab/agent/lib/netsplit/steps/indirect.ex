@@ -15,9 +15,7 @@ defmodule Netsplit.Steps.Indirect do
   @spec calls(module) :: [{module, atom}]
   def calls(module) do
     cached(module, "indirect", fn beam ->
-      for {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
-            [:beam_lib.chunks(beam, [:debug_info])],
-          {_, _, meta, clauses} <- all,
+      for {_, _, meta, clauses} <- Rewrite.definitions(beam),
           !meta[:context] and !meta[:file],
           {_, _, _, body} <- clauses,
           form <- Macro.prewalker(body),

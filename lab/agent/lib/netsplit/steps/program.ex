@@ -112,7 +112,8 @@ defmodule Netsplit.Steps.Program do
   end
 
   defp rewrite(module, beam, calls) do
-    generated = generated_functions(beam)
+    generated =
+      for {f, _, meta, _} <- Rewrite.definitions(beam), meta[:context] || meta[:file], do: f
 
     result =
       Rewrite.replace_calls_in(beam, fn function, m, f ->
@@ -132,16 +133,6 @@ defmodule Netsplit.Steps.Program do
     site = :erl_parse.abstract(if module, do: {module, :erl_anno.line(at)})
     call = [{:atom, at, m}, {:atom, at, f}, Rewrite.list(arguments, at), site]
     Rewrite.remote_call(__MODULE__, :at_site, call, at)
-  end
-
-  defp generated_functions(beam) do
-    case :beam_lib.chunks(beam, [:debug_info]) do
-      {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} ->
-        for {function, _, meta, _} <- all, meta[:context] || meta[:file], do: function
-
-      _ ->
-        []
-    end
   end
 
   @doc false
