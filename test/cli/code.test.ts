@@ -37,6 +37,11 @@ for (const eol of ['\n', '\r\n'])
       assert.match(textsIn(applied).join(''), /\{:ra, [\s\S]*config :ra,[\s\S]*Shop\.Inventory\.Raft/);
     });
 
+test('without --apply, --code names the processes that must be started', async (t) => {
+  const { stderr } = await netsplit(args, { cwd: directory(t, project) });
+  assert.match(stderr, /^Your supervision tree must start .*`Shop\.Inventory\.Raft`/m);
+});
+
 test('--code fails if the load withholds the code, but not for a short peak, a diff or a rerun', async (t) => {
   const cwd = directory(t, project);
   const busy = ['decide', '--kind', 'state', '--set', 'runs=none', '--set', 'writesPerSecond=3000', '--code', '.'];

@@ -413,6 +413,12 @@ test('beside a discovery that is not read, no network is prescribed, and a new n
   assert.doesNotMatch(known, /cannot read your discovery/);
 });
 
+test('a new name needs the project’s own discovery to change in the same deploy', async (t) => {
+  const own = topologyOf('Epmd', 'hosts: Enum.map(String.split(System.get_env("CLUSTER_NODES")), &String.to_atom/1)');
+  const code = await codeIn(t, { ...edited(base, withLibcluster), ...own, [script]: named('shop@$NAME') }, 'ra');
+  assert.match(code.result('stable-name').advice ?? '', /names it now\..*Change discovery in the same deploy/);
+});
+
 test('a fixed port that breaks `rpc` is named wherever `rpc` is advised, and does not keep the nodes apart', async (t) => {
   const codeWith = (max: number, ...edits: Edit[]) => {
     const flags = `export ERL_AFLAGS="-kernel inet_dist_listen_min 9100 inet_dist_listen_max ${max}"\nexport RELEASE_NODE`;

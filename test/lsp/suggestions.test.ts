@@ -74,6 +74,19 @@ test('a snippet edit has a tab stop, and expands to the text that other clients 
   assert.equal(applyTextEdits(counter, edits), plain.editor.textOf(plain.uri));
 });
 
+test('different tab stops of an edit are numbered in the order of the code', async (t) => {
+  const storage = `defmodule Storage do
+  def get(key), do: Backend.get(key)
+  def put(key, value), do: Backend.put(key, value)
+  def compare_and_set(key, old, new), do: Backend.swap(key, old, new)
+end
+`;
+  const { actionsOn } = await openDocument(t, counter + storage, snippetCapabilities);
+  const [{ edits }] = changesOf((await actionsOn('Storage.put'))[0]);
+  const text = edits.map(({ snippet }: SnippetTextEdit) => snippet.value).join('');
+  assert.match(text, /Storage\.\$\{1:compare_and_set\}\(.*\$\{2:\{:error, :conflict\\\}\}/s);
+});
+
 test('if one edit has a tab stop, all edits of the document are snippets that start at column 0', async (t) => {
   const { actionsOn } = await openDocument(t, shapesProject['lib/peers.ex'], snippetCapabilities);
   const [{ edits }] = changesOf((await actionsOn('Process.alive?'))[0]);

@@ -141,6 +141,13 @@ test('the page names no command of Netsplit’s command line, and shows a drill 
   assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["version 1.*drill .*write WRITE\(i\).*observe/);
 });
 
+test("an action's shell command is shown, with a link that copies it", async () => {
+  const actions = [{ title: 'Test', fix: 'Fix.', command: 'epmd -names', at: { path: 'lib/a.ex', line: 1 } }];
+  const page = await openStatic(pageOf({ ...inventory, actions }));
+  const copied = await page.locator('.card', { hasText: 'epmd -names' }).getByRole('link', { name: 'Copy' }).getAttribute('href');
+  assert.equal(decodeURIComponent(copied ?? ''), 'command:netsplit.copyCommand?["epmd -names"]');
+});
+
 test('a link never breaks inside its line number', async () => {
   const actions = [{ title: 'Test', fix: 'Fix.', at: { path: 'lib/a.ex', line: 1234 } }];
   const page = await openStatic(pageOf({ ...inventory, actions }));

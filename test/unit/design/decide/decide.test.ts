@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { childrenToStartText, codeForDecision } from '../../../../design/code/code';
+import { codeMarkdown } from '../../../../cli/src/assistant/decide-answer';
+import { codeForDecision } from '../../../../design/code/code';
 import { bestRecommendationFor, decide, useCaseOf } from '../../../../design/decide/decide';
 import type { KindId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
@@ -472,7 +473,7 @@ test('every answer is at most 500 words', () => {
 test('the code lists the processes that must be started', () => {
   for (const answers of [{}, { survives: true }, { survives: true, runs: ['redis'] }]) {
     const { code } = reportFor(decide({ kind: 'entity', lives: 'always', ...answers }));
-    assert.match(childrenToStartText(code) ?? '', /must start .*Registry.*DynamicSupervisor.*Keeper/);
+    assert.match(codeMarkdown(code), /must start .*Registry.*DynamicSupervisor.*Keeper/);
   }
 });
 

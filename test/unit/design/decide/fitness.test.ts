@@ -77,8 +77,9 @@ function brokenRequirements(
     'one winner':
       (kind === 'inventory' || kind === 'money' || (isExclusive && answers.twice === 'damage')) && cap !== 'CP' && option !== 'every-node',
     coordination: option === 'every-node' && (isLock || !answers.alone),
-    // A cart's client can queue its changes.
-    'offline writes': answers.offline && kind !== 'cart' && cap === 'CP' && sides?.minority.writes === 'fail',
+    // For these stores, a cart's client is told to queue its changes.
+    'offline writes':
+      answers.offline && !(kind === 'cart' && among('postgres', 'key-value', 'redis')) && cap === 'CP' && sides?.minority.writes === 'fail',
     'no service': answers.runs?.includes('embedded') && service !== undefined && !['the source', 'the file’s host'].includes(service),
     'no disks': answers.disks === false && among('ra', 'khepri', 'mnesia', 'raft-groups', 'followers'),
     durability: answers.survives && among('local-cache', 'pubsub', 'presence', 'syn', 'counters-per-node', 'share-per-node'),
