@@ -136,7 +136,7 @@ test('the page names no command of Netsplit’s command line, and shows a drill 
   const page = await openStatic(pageOf(gifts));
   const copied = await page
     .locator('.card', { hasText: 'complete the drill below' })
-    .getByRole('link', { name: 'Copy' })
+    .getByRole('link', { name: 'Copy', exact: true })
     .getAttribute('href');
   assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["version 1.*drill .*write WRITE\(i\).*observe/);
 });
