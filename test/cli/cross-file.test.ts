@@ -86,7 +86,9 @@ end
     /^cache-cleared-on-one-node: not reported\. .*\n {2}lib\/shop\/caches\.ex:2: Entries expire\.\nReached from /,
   );
   assert.match(await why('lib/shop/plan_cache.ex:1'), /^No findings on this line\..*\n {2}cache-cleared-on-one-node\n/);
-  assert.match(await why('lib/shop/plan.ex:1'), /^No rule checks this file/);
+  assert.match(await why('lib/shop/plan.ex:1'), /^No rule checks this file: it contains none of the keywords/);
+  write(cwd, { 'test/support/plan_cache.ex': cache });
+  assert.match(await why('test/support/plan_cache.ex:1'), /^No rule checks this file: all rules are off for it/);
 });
 
 test('--why names the processes that run a line, and the calls that lead there', async (t) => {

@@ -5,6 +5,7 @@ import { entryPointsOf, entryPointsOfFunction, lifetimeOf, type ProcessEntryPoin
 import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
 import type { FileFacts } from '../../../core/elixir/facts';
 import type { LibraryEffect } from '../../../core/libraries/library';
+import { isEnabled } from '../../../core/lint/linter';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import { startedOnDemand } from '../../../core/project/on-demand';
 import type { ProjectFacts } from '../../../core/project/project';
@@ -110,10 +111,11 @@ function describeLineResults(
   const hovers = [...new Set(lessons)].map((lesson) => `Hover: ${lesson.replace(/\n+/g, '\n  ')}`);
   if (explained.size > 0 || (near.length > 0 && looked.length === 0) || near.some(({ finding }) => finding))
     return [...all, ...hovers, ...runners].join('\n');
+  const unchecked = rules.some((rule) => isEnabled(rule, target.settings))
+    ? 'it contains none of the keywords that trigger a rule that is on.'
+    : 'all rules are off for it, which is the default for tests and benchmarks.';
   return [
-    looked.length === 0
-      ? 'No rule checks this file: it contains none of the keywords that trigger a rule.'
-      : 'No findings on this line. These rules checked the file:',
+    looked.length === 0 ? `No rule checks this file: ${unchecked}` : 'No findings on this line. These rules checked the file:',
     ...looked.map(({ id }) => `  ${id}`),
     ...unfinished,
     ...misses,
