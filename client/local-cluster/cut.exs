@@ -8,7 +8,8 @@ defmodule Netsplit.LocalNode.Cut do
   import Netsplit.LocalNode.Owner, only: [say: 1, tell: 1]
 
   @step_ms 20_000
-  @link_tries 100
+  # One attempt to connect to a paused VM takes 7 s, and `:global` is suspended meanwhile.
+  @retry_ms 5_000
 
   @spec cut(node, [node]) :: :ok
   def cut(off, nodes) do
@@ -63,7 +64,7 @@ defmodule Netsplit.LocalNode.Cut do
     await_others()
     set_cookies.()
     await_others()
-    for peer <- peers, do: Enum.find(1..@link_tries, fn _ -> relink.(peer) or pause() end)
+    for peer <- peers, do: retry(fn -> relink.(peer) end, now() + @retry_ms)
     await_others()
   after
     :sys.resume(:global_name_server, :infinity)
@@ -71,7 +72,14 @@ defmodule Netsplit.LocalNode.Cut do
     :sys.statistics(:global_name_server, :get, :infinity)
   end
 
-  defp pause, do: Process.sleep(20) != :ok
+  defp retry(attempt, deadline) do
+    if not attempt.() and now() < deadline do
+      Process.sleep(20)
+      retry(attempt, deadline)
+    end
+  end
+
+  defp now, do: System.monotonic_time(:millisecond)
 
   defp await_others do
     tell("done")

@@ -72,7 +72,7 @@ async function nodesOf(cwd: string, PATH = process.env.PATH, cluster = new Clust
       while (!output.includes(text)) await once(iex, 'output', { signal }).catch(() => assert.fail(`No “${text}” in:\n${output}`));
       return output;
     }
-    return { owner, shows, stop, ended, enter: (code: string) => iex.stdin.write(`${code}\n`) };
+    return { owner, shows, stop, ended, pause: () => iex.kill('SIGSTOP'), enter: (code: string) => iex.stdin.write(`${code}\n`) };
   };
 }
 
@@ -174,6 +174,13 @@ test('a cut holds against discovery and a restart, never parts the majority, and
   await until(() => peers() === '0,1,1');
   await cluster.heal();
   assert.equal(peers(), '2,2,2');
+
+  // The BREAK menu pauses a VM too. The others must give up on it, and resume `:global`.
+  await cluster.cut('c');
+  nodes[2]?.pause();
+  await assert.rejects(cluster.heal(), /No reply from c@127\.0\.0\.1\. /);
+  b.enter('{:resumed, :global.register_name(:resumed, self())}');
+  assert.match(await b.shows('{:resumed, :yes}'), /Not healed: c@127\.0\.0\.1/);
 });
 
 test('a boot that fails on a fixed port, or on Node.start, names that cause', async (t) => {
