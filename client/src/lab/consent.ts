@@ -107,7 +107,7 @@ async function askOnce(
         : 'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real. The setting netsplit.lab.offline stops new connections.',
       ...described,
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
-      'You are asked once for this project and these settings.',
+      'The run gets your shell’s variables, such as direnv’s. You are asked once for this project and these settings.',
     ].join('\n\n');
     if (!(await window.showWarningMessage(question, { modal: true, detail }, 'Run'))) return undefined;
     await workspaceState.update(key, terms);
