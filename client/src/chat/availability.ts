@@ -6,16 +6,16 @@ const openChatCommand = 'workbench.action.chat.open';
 const runPromptFileCommand = 'workbench.action.chat.run.prompt';
 const disablingSetting = 'chat.disableAIFeatures';
 
-let hasOpenChatCommand = false;
-let hasPromptFileCommand = false;
+let knownCommands = new Set<string>();
 const chatChangeEmitter = new EventEmitter<void>();
 
 export const onDidChangeChat = chatChangeEmitter.event;
 
-export const hasChat = (): boolean => hasOpenChatCommand && workspace.getConfiguration().get(disablingSetting) !== true;
+export const hasChat = (): boolean => knownCommands.has(openChatCommand) && workspace.getConfiguration().get(disablingSetting) !== true;
 
 /** VS Code 1.105 still has a setting that turns prompt files off. */
-const hasPromptFiles = (): boolean => hasPromptFileCommand && workspace.getConfiguration().get('chat.promptFiles') !== false;
+const hasPromptFiles = (): boolean =>
+  knownCommands.has(runPromptFileCommand) && workspace.getConfiguration().get('chat.promptFiles') !== false;
 
 /** Fills in the chat with the task's slash command and `facts`, without sending. Copies the whole prompt if there is no chat. */
 export async function offerPrompt(task: TaskName, facts: string): Promise<void> {
@@ -30,9 +30,7 @@ export async function offerPrompt(task: TaskName, facts: string): Promise<void> 
 
 export function watchChat(): Disposable {
   async function refresh(): Promise<void> {
-    const known = await commands.getCommands(true);
-    hasOpenChatCommand = known.includes(openChatCommand);
-    hasPromptFileCommand = known.includes(runPromptFileCommand);
+    knownCommands = new Set(await commands.getCommands(true));
     chatChangeEmitter.fire();
   }
   void refresh();

@@ -12,13 +12,8 @@ export async function compile(root: Uri, scripts: string, token: CancellationTok
     const message = `A local cluster supports bash, zsh and fish, but your default terminal runs ${path.basename(env.shell)}. ${consequence}`;
     if (!(await firstOf(token, window.showWarningMessage(message, withoutShell)))) throw new CancellationError();
   }
-  const compileIn = (shell: ShellJob['shell']) =>
-    runInShell(root, token, {
-      name: 'mix compile',
-      script: path.join(scripts, 'compile.sh'),
-      shell,
-      check: (status) => check(status, shell),
-    });
+  const job = { name: 'mix compile', script: path.join(scripts, 'compile.sh') };
+  const compileIn = (shell: ShellJob['shell']) => runInShell(root, token, { ...job, shell, check: (status) => check(status, shell) });
   const variables = (isShellSupported() && (await compileIn('default'))) || (await compileIn('plain'));
   if (!variables) throw new CancellationError();
   return variables;

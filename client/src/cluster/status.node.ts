@@ -58,10 +58,6 @@ function actionsOf(cluster: Cluster, start: () => void): readonly Action[] {
     })),
   );
   const restart = cluster.down.length > 0 ? `$(play) Start ${joinWithAnd(cluster.down)}` : '$(debug-restart) Restart All…';
-  return [
-    ...(cluster.canCut ? [cut] : []),
-    ...(cluster.cutOff || !cluster.isConnected ? [heal] : []),
-    ...pages,
-    { label: restart, run: start },
-  ];
+  const links = cluster.canCut ? [cut] : cluster.cutOff || !cluster.isConnected ? [heal] : [];
+  return [...links, ...pages, { label: restart, run: start }];
 }

@@ -84,10 +84,7 @@ export function reviewPage(
   const fileToRead = ({ path, reason }: FileToRead): string =>
     `<li>${link(commands.open, [uriOf(path), 1], path)} <span class="quiet">${prose(reason)}</span></li>`;
   const listed = readingList.map(({ path }) => uriOf(path));
-  const reading =
-    readingList.length === 0
-      ? ''
-      : `<section aria-labelledby="reading-list"><h2 id="reading-list">${readingListTitle}</h2>
+  const reading = `<section aria-labelledby="reading-list"><h2 id="reading-list">${readingListTitle}</h2>
 <p>${readingListLead}</p><p class="run">${link(commands.reviewFiles, listed, 'Review them with the assistant')}</p>
 <ol class="plain reading">${readingList.map(fileToRead).join('')}</ol></section>`;
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
@@ -96,7 +93,7 @@ export function reviewPage(
   const parts = [
     `<header>${pageHeading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
     actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
-    reading,
+    readingList.length === 0 ? '' : reading,
     cut.rows.length === 0
       ? also
       : `<section><h2 id="sides">In a partition <span class="quiet">${escapeXml(cut.caption)}</span></h2>
