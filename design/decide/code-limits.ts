@@ -206,7 +206,8 @@ function raftFactorOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): n
 /** The changes a second that the generated Raft code holds. `recipe` is the key of the option's recipe. */
 function raftLimitsOf(kind: KindId, option: OptionId, answers: Answers, recipe: string) {
   const factor = raftFactorOf(kind, option, answers);
-  if (factor === undefined) return undefined;
+  // There is no code for a lock that its holder renews.
+  if (factor === undefined || recipe === 'renewed') return undefined;
   const isBounded = option === 'ra' && recipe === 'inventory';
   return { isBounded, lasting: factor * (isBounded ? raftRates.bounded : raftRates.remembered), peak: factor * raftRates.peak };
 }
