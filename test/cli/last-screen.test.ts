@@ -21,11 +21,11 @@ test('a long check report ends with where to start, and suggests review only in 
   assert.doesNotMatch(await stdoutOf('check --no-cache --format pretty', cwd, false), /^Start/m);
 });
 
-test('a review ends with its verdict in a terminal, and begins with it in a pipe', async (t) => {
+test('a review ends with its verdict and next steps in a terminal, and begins with it in a pipe', async (t) => {
   const cwd = directory(t, project);
   assert.match(
     await stdoutOf('review shop', cwd),
-    /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*$/,
+    /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*## Files to read first[^#]*$/,
   );
   assert.match(await stdoutOf('review shop', cwd, false), /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n$/);
 });
