@@ -27,7 +27,10 @@ test('a review ends with its verdict and next steps in a terminal, and begins wi
     await stdoutOf('review shop', cwd),
     /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*## Files to read first[^#]*$/,
   );
-  assert.match(await stdoutOf('review shop', cwd, false), /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n$/);
+  assert.match(
+    await stdoutOf('review shop', cwd, false),
+    /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n\n## Files to read first[^#]*$/,
+  );
 });
 
 test('doctor ends with the top cause and its advice, or notes that several causes are tied', async (t) => {
