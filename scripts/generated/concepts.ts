@@ -31,7 +31,7 @@ const clusterToolGuides = {
   ].join('\n\n'),
   'Cut a node from a service': [
     commandsIn(toxiproxyAdvice, /^toxiproxy-cli create/),
-    'In staging, run this with `toxiproxy-server` beside one node, and point that node at the first address. Then drop its requests and the replies, while the connections stay open:',
+    'In staging, start `toxiproxy-server` beside one node, and run this command. Point that node at the proxy, which is the address after `-l`. Then drop the node’s requests and their replies, while the connections stay open:',
     commandsIn(toxiproxyAdvice, /toxic add/),
     'To heal the link:',
     commandsIn(toxiproxyAdvice, /toxic remove/),

@@ -26,14 +26,18 @@ What to check:
 …
 \`\`\`
 
-The wizard reads your files as [doctor](doctor.md) does. What they lack or contradict is \`not-met\` in the JSON, and what they cannot tell is \`unknown\`. Only the wizard's own unedited manifests are \`met\`. If a secret store has a variable, ignore its line.
+The list *Before you deploy* compares the design's requirements with your deployment files, which the wizard reads as [doctor](doctor.md) does. It cannot see a secret store, so ignore a line that asks for a variable that you set there. In the JSON, each requirement has a status:
+
+- \`not-met\`: your files lack what it asks for, or contradict it.
+- \`unknown\`: your files do not show whether it is met.
+- \`met\`: the wizard's own manifests meet it, and you have not edited them.
 
 | Design | Requirements |
 | --- | --- |
 | Any | The nodes find each other, and share a cookie that outlives a build. |
-| \`:global\`, Horde, syn, hash ring | New nodes also meet old ones during a deploy. |
-| State only in memory | New nodes meet old ones. A deploy stops one node at a time, and lets its successor sync. Some node always runs. |
-| \`:ra\`, Khepri, Mnesia | Each member keeps its name and its disk, is listed, and keeps running. A deploy stops one at a time, and waits for it. |
+| \`:global\`, Horde, syn, hash ring | During a deploy, new nodes also connect to the old ones. |
+| State only in memory | New nodes connect to the old ones. A deploy stops one node at a time, and gives its replacement time to sync. At least one node always runs. |
+| \`:ra\`, Khepri, Mnesia | Each member keeps its name and its disk, is in the list of members, and keeps running. A deploy restarts one member at a time, and waits until it is back. |
 
 ### Names and discovery
 
@@ -45,24 +49,24 @@ k8s/shop.yaml
 …
 \`\`\`
 
-The wizard adds a libcluster topology if you have no discovery. With a platform (\`kubernetes\`, \`fly\` or \`hosts\`), it also creates the start script that names the node, and any manifests that you lack. It updates these until you edit them, and changes no others. **They have not been tried on a real platform**, only in network namespaces that imitate one.
+If your project has no node discovery, the wizard adds a libcluster topology. If it knows your platform (\`kubernetes\`, \`fly\` or \`hosts\`), it also creates the start script that names the node, and any manifests that you lack. Later runs update these files until you edit them. The wizard changes no other script or manifest. **The generated files have not been tried on a real platform**, only in network namespaces that imitate one.
 
 | Platform | Usual names and discovery | For \`:ra\`, Khepri or Mnesia |
 | --- | --- | --- |
 | Kubernetes | Pod address, \`Kubernetes.DNS\` | A StatefulSet's pod names, \`Kubernetes.DNSSRV\` |
 | Fly.io | Private IPv6 address, \`DNSPoll\` | \`ID.vm.APP.internal\`, listed in \`CLUSTER_NODES\` |
-| Fixed hosts, Compose services | Host names, listed in \`CLUSTER_NODES\` | The same |
+| Fixed hosts, Compose services | Host names, listed in \`CLUSTER_NODES\` | Host names, listed in \`CLUSTER_NODES\` |
 | Compose replicas, or not known | \`DNSPoll\` on the DNS name in \`CLUSTER_DNS\` | Your names, listed in \`CLUSTER_NODES\` |
 
-Discovery by IP address, such as \`DNSPoll\` or a \`DNSCluster\` that a file turns on, rules out Raft and Mnesia. If your addresses and disks are stable, pass \`--set disks=true\`.
+Raft and Mnesia need stable node names, so the wizard rules them out if your nodes find each other by IP address. That is the case with \`DNSPoll\`, or if one of your files turns on \`DNSCluster\`. If your addresses and disks are stable after all, pass \`--set disks=true\`.
 
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
-A failed DNS lookup disconnects no node, and neither does removing a node from DNS: stop it instead. libcluster still logs \`disconnected from\`, so alert on \`:nodedown\`.
+With the generated topology, a node stays connected when a DNS lookup fails or no longer lists it. To remove a node from the cluster, stop it. libcluster logs \`disconnected from\` even though the node stays connected, so base your alerts on \`:nodedown\`.
 
 ### Settings
 
-Runtime settings go in the file that your release loads. All releases of an umbrella load the same one, so there they are guarded:
+The wizard puts runtime settings in the configuration file that your release loads. In an umbrella, all releases load the same file, so the settings are guarded to apply only where your application is present:
 
 \`\`\`elixir
 if Code.ensure_loaded?(Shop.Application) do
@@ -72,7 +76,7 @@ end
 
 If you rename that module, change the line too. If you rename the release, generate the code again.
 
-A migration with \`bin/shop eval\` needs none of a store's variables, and cannot use the store: its member stays off. A migration that you run with Mix needs them.
+If you run a migration with \`bin/shop eval\`, the node's Raft, Khepri or Mnesia member does not start. So the migration needs none of that store's environment variables, and cannot use the store. A migration that you run with Mix does need the variables.
 
 ### Rollouts on Kubernetes
 
@@ -91,15 +95,17 @@ $ cat k8s/shop.yaml
 …
 \`\`\`
 
-This probe holds a rollout until the restarted member has caught up, in all stores of the project. Without the two settings above it, no pod becomes ready after a full restart. Check the release's path in its command, and deploy it with an image that has this module. On other platforms, let your deploy wait for the function, but use it in no check that restarts a node.
+The \`startupProbe\` pauses a rollout until the restarted member has caught up in every store of the project. It needs the other two settings shown above; without them, no pod becomes ready after all pods restart. Check the release's path in the probe's command, and deploy the manifest with an image that contains \`Shop.StartupProbe\`.
 
-- Before you call \`form/0\`, it passes as soon as the application runs.
-- Once it has passed, it does not run again, so a running pod stays ready without a majority.
+On other platforms, make your deploy wait for \`Shop.StartupProbe.check!/0\`. Do not call it from a health check that restarts the node.
+
+- Until you form the group with \`form/0\`, the probe passes as soon as the application runs.
+- Once the probe has passed, it does not run again, so a running pod stays ready without a majority.
 - A member that restarts without a majority stays unready, and keeps running.
-- A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can, and delete that pod.
+- A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can apply the log, and delete that pod.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
-Deploy only while all members are ready: with \`Parallel\`, a rollout stops the next pod even if another is down. Kubernetes 1.33 also ignores \`minReadySeconds\` then, so a StatefulSet without the probe does not get that policy.
+Deploy only while all members are ready: with \`Parallel\`, a rollout stops the next pod even if another is down. With that policy, Kubernetes 1.33 also ignores \`minReadySeconds\`, so the wizard sets \`Parallel\` only together with the probe.
 
 The probe was tested on real releases, but not on Kubernetes.
 
@@ -107,18 +113,18 @@ The probe was tested on real releases, but not on Kubernetes.
 
 | Code | Limit | Beyond it |
 | --- | --- | --- |
-| The inventory on \`ra\` | 2,000 commands a second, of which 200 are deliveries. An order takes two commands. | Not measured. |
-| Other code on \`ra\`, \`followers\` | 200 commands a second, with 3 GB on each member. A lock takes two commands. | Commands time out while a member copies its two hours of replies. |
-| \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The replies outgrow those 3 GB. |
+| The inventory on \`ra\` | 2,000 commands a second, of which 200 may be deliveries of new stock. An order takes two commands. | Not measured. |
+| Other code on \`ra\`, \`followers\` | 200 commands a second, with 3 GB of memory on each member. A lock takes two commands. | Commands time out during a snapshot, which copies the two hours of replies that a member remembers for retries. |
+| \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The remembered replies need more than 3 GB. |
 | \`delta-crdt\` | 20,000 entries on up to 5 nodes, or 4,000 on up to 20 | Writes time out on a node that has just joined. |
 
-Raft's rates are averages over two hours. A short peak may reach 5,000 commands a second, if you give that average:
+Raft's limits are averages over two hours, and a short peak may reach 5,000 commands a second. If your load has such peaks, give the peak as \`writesPerSecond\` and the average as \`sustainedWrites\`:
 
 \`\`\`sh
 netsplit decide --kind state --set runs=none --set writesPerSecond=3000 --set sustainedWrites=150 --code .
 \`\`\`
 
-Above a limit, \`--code\` writes nothing and fails, unless you name the option. With two hours of replies, commands can wait four seconds for a snapshot. See [the measurements](contributing/design.md#measure-a-limit).
+If your load exceeds a limit, \`--code\` writes nothing and fails. To get the code anyway, choose it with \`--option\`. Even at Raft's limit, commands can wait four seconds while a snapshot copies the remembered replies. See [the measurements](contributing/design.md#measure-a-limit).
 
 ### How the code was tested
 
@@ -129,7 +135,9 @@ Code: \`Shop.Seats\`. Netsplit’s CI fault-tests this on real nodes.
 …
 \`\`\`
 
-- **Netsplit's CI** needs no packages from Hex. It compiles the recipes with the real \`:ra\` 2 and Khepri, and stubs for what it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+The wizard names the strongest test of each recipe, in these terms:
+
+- **Netsplit's CI** uses no packages from Hex. It compiles the recipes with the real \`:ra\` 2 and Khepri, and with stubs for the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
 - **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
 - **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
@@ -141,13 +149,18 @@ mix deps.get
 mix netsplit drill test/netsplit/inventory.drill.exs
 \`\`\`
 
-Most code that keeps state or roles in the cluster comes with a [drill file](lab/drill.md), which checks what the design promises. Code whose guarantee comes from a database has none. Drill \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`, where the drill's nodes become the members.
+Most code that keeps state or roles in the cluster comes with a [drill file](lab/drill.md), which checks what the design promises. Code whose guarantee comes from a database has none. To drill \`:ra\`, Khepri or Mnesia, \`MIX_ENV\` must be \`dev\` or \`test\`: in those environments, the drill's nodes become the store's members.
 
 ### Test it on real nodes
 
-After *Create the files*, this button runs the code's drill file like [the Testing view](editors.md#races-and-drills), which can take a few minutes. Run \`mix deps.get\` first. Click a drill's name for its timeline.
+To test generated code from the wizard in VS Code:
 
-A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture then shows what was measured, beside the design's promise if they differ. The result stays until the next test or a reload of the window. Test again after you edit the code.
+1. Click *Create the files*, and apply the preview.
+2. Run \`mix deps.get\`.
+3. Click *Test it on real nodes*. This runs the code's drill file, as [the Testing view](editors.md#races-and-drills) would, and can take a few minutes.
+4. Click a drill's name to see its timeline.
+
+A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture then shows the measured behaviour. If that differs from what the design promises, it shows both. The result stays until the next test or a reload of the window. Test again after you edit the code.
 `;
 }
 
