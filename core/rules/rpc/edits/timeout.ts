@@ -1,7 +1,10 @@
 /** Adds a timeout as the last argument of a remote call, where a call that times out then fails visibly. */
 
 import { codeAround } from '../../../analysis/summaries/project-code';
+import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
+import { isLogging } from '../../../analysis/values/logging';
+import { usesOfValue } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, isAtom, labelOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
@@ -19,6 +22,7 @@ export function timeoutSuggestions(file: FileFacts, call: Call, project: Project
   if (hasOptionsWithoutTimeout(file, call) || (call.name === 'multi_call' && call.args.length === 2)) return [];
   if (hasDynamicRemoteFunction(call) || mayWaitLonger(file, call)) return [];
   const { failures, badrpc } = libraryFunctionOf(call) ?? {};
+  if (badrpc && mayMisreadTimeout(file, call)) return [];
   const scope = { code: codeAround(file, project), file };
   const failure = failures ?? (badrpc ? ['badrpc', 'timeout'] : undefined);
   if (!(failure ? isResultVisible(scope, call, failure) : isRaiseVisible(scope, call, ['erpc', 'timeout']))) return [];
@@ -29,6 +33,16 @@ export function timeoutSuggestions(file: FileFacts, call: Call, project: Project
   const outcome = failures ? '' : badrpc ? ' The call can return `{:badrpc, :timeout}`.' : ' The call raises when it times out.';
   const added = appendArgument(file, call, code, '')?.edits[0] ?? spliceArguments(file, call, call.args.length, 0, [code]);
   return suggestTemplate({ title: 'Add a timeout', caveat: request + outcome }, added);
+}
+
+/** Whether `{:badrpc, :timeout}` could count as a dead process, or reach a function as data, even if it is also reported. */
+function mayMisreadTimeout(file: FileFacts, call: Call): boolean {
+  const uses = usesOfValue(file, call);
+  const name = call.args.at(-2);
+  if (name?.kind === 'atom' && name.value.includes('alive')) return uses.some(({ kind }) => kind !== 'returned');
+  const takesData = (by: Expr): boolean =>
+    by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !exprsRunBy(file, [by]).some((e) => isAtom(e, 'badrpc'));
+  return !uses.some(({ kind }) => kind === 'matched') && uses.some((use) => use.kind === 'operand' && takesData(use.by));
 }
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
