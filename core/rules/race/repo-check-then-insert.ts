@@ -26,7 +26,7 @@ export default {
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {
-      const { asked, insert, raises, isUpsert, isByQuery } = found;
+      const { asked, insert, raises, isUpsert, isByQuery, builtBy } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
       const { table, key } = lookUpDefinitionData(file, project?.code, found.schema, schemasDefinedIn) ?? {};
@@ -35,7 +35,10 @@ export default {
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       // Ecto turns the violation into an error only if the changeset declares the constraint.
-      const isUndeclared = isSafe === true && project?.code.mayReach(fullNameOf(clause.def), /unique_constraint/, maxCallDepth) === false;
+      const isUndeclared =
+        isSafe === true &&
+        project?.code.mayReach(fullNameOf(clause.def), /unique_constraint/, maxCallDepth) === false &&
+        (builtBy.startsWith('Ecto.Changeset.') || project.code.functionsNamed(builtBy).length > 0);
       const refused =
         isSafe !== false && (isRescued || !(raises || isUndeclared)) ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
       // `prepare_query/3` may filter by the index's other columns in code that is not analysed.

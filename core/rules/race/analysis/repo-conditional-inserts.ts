@@ -11,7 +11,7 @@ import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { usesOfValue } from '../../../analysis/values/result-branches';
 import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, calledModuleOf, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
+import { type Call, calledModuleOf, calledName, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepoCall, readsOneRow } from './commits';
@@ -39,6 +39,8 @@ export interface ConditionalInsert extends RowLookup {
    * Whether a conflict raises: with `insert!`, with a bare struct, which declares no unique constraint, or if no pattern matches the error.
    */
   readonly raises: boolean;
+  /** The function that returns the changeset, as `Module.function`. Empty if it comes from elsewhere, such as a parameter. */
+  readonly builtBy: string;
   /** Whether the insert has an `on_conflict` option, or unknown options that may include one. */
   readonly isUpsert: boolean;
 }
@@ -71,7 +73,7 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
           : mayReach(insert, repoInsertPattern, 1) && insertInHelper(code, file, calleeOf(insert), search.schema);
         if (!made || made.schema !== search.schema) continue;
         const raises = made.raises || (made.isReturned && failsMatchOnError(file, insert));
-        return [{ asked, insert, branch, isUpsert: made.isUpsert, raises, ...search }];
+        return [{ asked, insert, branch, isUpsert: made.isUpsert, builtBy: made.builtBy, raises, ...search }];
       }
     }
     return [];
@@ -122,12 +124,12 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
   const fails = call.name === 'insert!' || definitionOf(file, row).kind === 'map' || failsMatchOnError(file, call);
   const raises = fails && !enclosingRunnersOf(file, call).includes('rescue');
   const isReturned = usesOfValue(file, call).every(({ kind }) => kind === 'returned');
-  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned };
+  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned, builtBy: calledName(definitionOf(file, row)) };
 }
 
-/** Whether an `{:error, changeset}` from the call raises in a `=` or a `case`. A `with` passes it on. */
+/** Whether an `{:error, changeset}` from the call raises at each of its uses, in a `=` or a `case`. A `with` passes it on. */
 const failsMatchOnError = (file: FileFacts, call: Call): boolean =>
-  usesOfValue(file, call).some(
+  usesOfValue(file, call).every(
     (use) => use.kind === 'matched' && use.at.kind !== 'arrow' && !use.patterns.some((pattern) => mayMatch(pattern, ['error', undefined])),
   );
 
