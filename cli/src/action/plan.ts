@@ -70,7 +70,8 @@ export function writePlan(): void {
   // request can read a cache.
   const agents = path.join(userCacheFolder(process.env), 'lab/agents');
   const cached = new Set(commands.map(({ name }) => (name === 'check' ? checkEnv.XDG_CACHE_HOME : agents)));
-  for (const place of cached) createCacheFolder(place);
+  // actions/cache warns if it finds nothing to save, as after a shard with nothing to run. A command reports a folder that it cannot write.
+  for (const place of cached) tryOrUndefined(() => mkdirSync(place, { recursive: true, mode: 0o700 }));
   const identity = digestOf(
     path.basename(requireEnv('NETSPLIT_BUILD')),
     requireEnv('GITHUB_JOB'),
@@ -84,10 +85,4 @@ export function writePlan(): void {
     'cache-prefix': `netsplit-cache-${identity}-`,
     'saves-build': String(savesBuild),
   });
-}
-
-/** Creates the folder in advance, because actions/cache warns if it finds nothing to save, as after a shard with nothing to run. */
-function createCacheFolder(folder: string): void {
-  // A command that needs the folder reports why it cannot be written.
-  tryOrUndefined(() => mkdirSync(folder, { recursive: true, mode: 0o700 }));
 }

@@ -100,8 +100,6 @@ function lowerAttribute(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
   if (constant !== undefined) scope.moduleAttributes.set(name, constant);
   else scope.moduleAttributes.delete(name);
   const write = ir.add({ kind: 'attribute-write', name, value: val, range, id: ir.exprs.length });
-  if (ir.module) {
-    addToGroup(ir.module.attributes, name, val);
-  }
+  if (ir.module) addToGroup(ir.module.attributes, name, val);
   return write;
 }

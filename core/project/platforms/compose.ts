@@ -13,16 +13,7 @@ import {
   textAt,
   textsAt,
 } from './documents';
-import {
-  interpolate,
-  literalOf,
-  readEnvFile,
-  type SymbolicText,
-  type UnreadSource,
-  unreadPart,
-  type Variable,
-  type Variables,
-} from './values';
+import { interpolate, literalOf, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
 import {
   type Container,
   deploymentEnvironmentOfPath,
@@ -139,7 +130,7 @@ const dependenciesOf = (service: DocumentNode): readonly string[] => [
 ];
 
 /** Returns the variables of the merged service. One that the service does not have by itself, from the same file, is unknown. */
-const agreedVariables = (merged: Container | undefined, alone: Container | undefined, reason: string): Variables =>
+const agreedVariables = (merged: Container | undefined, alone: Container | undefined, reason: string): Container['variables'] =>
   new Map(
     [...(merged?.variables ?? [])].map(([name, { value, place }]) => [
       name,
