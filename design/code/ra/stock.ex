@@ -50,7 +50,8 @@ defmodule MyApp.Thing do
   def limit_closed(count \\ 360_000) when is_integer(count) and count > 0,
     do: command({:limit_closed, count})
 
-  # The state makes these idempotent. A cached reply could be stale.
+  # Only for commands that the state makes idempotent: an automatic retry runs them again. Give
+  # any other an id, as `deliver/3` does.
   defp command(command),
     do: Raft.command({Machine, :repeatable, :crypto.strong_rand_bytes(16)}, command)
 
