@@ -183,7 +183,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
 };
 
-/** The commands a second of one group. docs/contributing/design.md has the measurements. */
+/** The commands a second of one group. docs/contributing/design.md has the measurements that they are derived from. */
 const raftRates = {
   /** At which one member holds two hours of replies. */
   remembered: 200,
@@ -212,7 +212,7 @@ function raftLimitsOf(kind: KindId, option: OptionId, answers: Answers, recipe: 
   return { isBounded, lasting: factor * (isBounded ? raftRates.bounded : raftRates.remembered), peak: factor * raftRates.peak };
 }
 
-/** States the load up to which an option's code holds. Those of Raft and the CRDT were measured; the others are estimates. */
+/** States the load up to which an option's code holds. Those of Raft and the CRDT rest on measurements; the others are estimates. */
 export function limitTextOf({ kind, answers }: UseCase, id: OptionId, option: Option): string | undefined {
   const { most = {}, mostAbove, recipe = kind, connected } = option;
   const raft = raftLimitsOf(kind, id, answers, recipe);
@@ -241,7 +241,7 @@ export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answer
   const rate = sustainedWrites ?? writesPerSecond;
   if (rate <= lasting) return undefined;
   const why = isBounded
-    ? 'the most that was measured for longer than a short peak.'
+    ? 'or more in a short peak.'
     : 'because each member remembers two hours of replies. The snippet `ra-machine` remembers less: its retries must come within 10,000 commands.';
   const ask =
     sustainedWrites === undefined ? ' If the peak is short, answer `sustainedWrites` with the average of the busiest two hours.' : '';
