@@ -18,12 +18,8 @@ export function clusterAnswersOf(
   const all = nodes.flatMap(({ discovery }) => discovery);
   const active = nodes.flatMap((node) => node.discovery.filter((one) => isTurnedOn(one, node, mentioned)));
   const namedByAddress = discoveryByAddress(active, project);
-  const idleByAddress =
-    !namedByAddress &&
-    discoveryByAddress(
-      all.filter(({ isUnstarted }) => !isUnstarted),
-      project,
-    );
+  const started = all.filter(({ isUnstarted }) => !isUnstarted);
+  const idleByAddress = !namedByAddress && discoveryByAddress(started, project);
   return {
     ...nodeCountOf(project),
     ...(namedByAddress && { namedByAddress }),

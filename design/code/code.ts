@@ -35,23 +35,20 @@ export function codeForDecision({ situation, recommended, chosen = recommended }
   const { kind = '', app = 'my_app', name: given = kind } = situation;
   const isSpelled = snakeCase(given) !== undefined;
   const name = isSpelled ? nonCollidingName(given, kind, { app, ...project }) : kind;
-  if (!chosen) return noCode(name, { app, ...project });
+  const empty = noCode(name, { app, ...project });
+  if (!chosen) return empty;
   const option = chosen.option as OptionId;
   const known = (kinds as Readonly<Record<string, Kind>>)[kind];
   const answers = known ? withAssumedAnswers(known, answersOf(situation)) : answersOf(situation);
   const { recipe = kind } = known ? optionFor(known, option, answers) : {};
   const limit = known && recipeLimitationOf(kind as KindId, option);
-  if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
+  if (limit && 'none' in limit) return { ...empty, none: limit.none };
   const code = codeForOption(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
   const overload = known && loadLimitationOf(kind as KindId, option, answers, recipe);
-  if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
+  if (limit?.instead && chosen === recommended) return { ...empty, none: limit.instead };
   if (overload && situation.option !== option)
-    return {
-      ...noCode(name, { app, ...project }),
-      withheld: true,
-      none: `${overload} To get this code anyway, give \`option: ${option}\`.`,
-    };
+    return { ...empty, withheld: true, none: `${overload} To get this code anyway, give \`option: ${option}\`.` };
   const isRenamed =
     given.trim() !== '' && (!isSpelled || hasNonLatinLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;

@@ -33,14 +33,8 @@ export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[
   const places = new Set(olderThan(oldestTested).map(({ path, version }) => `${backtickedName(path)} pins Elixir ${version}`));
   if (places.size === 0 || code.files.length === 0) return code;
   const pinned = joinWithAnd([...places]);
-  if (olderThan(requiredBy(code)).length === 0)
-    return {
-      ...code,
-      notes: [
-        ...code.notes,
-        { kind: 'code', text: `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.` },
-      ],
-    };
+  const untested = `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.`;
+  if (olderThan(requiredBy(code)).length === 0) return { ...code, notes: [...code.notes, { kind: 'code', text: untested }] };
   const refused = `${pinned}, which is too old for generated code. Move to Elixir ${oldestTested} or later, and generate the code again.`;
   return { ...code, refused, notes: [{ kind: 'code', text: refused }, ...code.notes] };
 }

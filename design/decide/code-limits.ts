@@ -193,21 +193,15 @@ const raftRates = {
   peak: 5_000,
 };
 
-/** How many changes of the user's one command a second allows, or undefined if the code does not log a command for each. */
-function raftFactorOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): number | undefined {
-  if (kind === 'leader' || kind === 'job') return undefined;
-  // Each of the 64 groups is on three nodes. They are placed by hash, so this allows for a node with twice its share.
-  if (option === 'raft-groups') return Math.max(1, Math.floor(Math.min(nodes, 64) / 6));
-  if (option !== 'ra' && option !== 'followers') return undefined;
-  // A lock is taken with one command, and released with another.
-  return kind === 'lock' ? 1 / 2 : 1;
-}
-
 /** The changes a second that the generated Raft code holds. `recipe` is the key of the option's recipe. */
-function raftLimitsOf(kind: KindId, option: OptionId, answers: Answers, recipe: string) {
-  const factor = raftFactorOf(kind, option, answers);
-  // There is no code for a lock that its holder renews.
-  if (factor === undefined || recipe === 'renewed') return undefined;
+function raftLimitsOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers, recipe: string) {
+  if (option !== 'ra' && option !== 'followers' && option !== 'raft-groups') return undefined;
+  // A leader's code does not log a command for each change, and there is no code for a lock that its holder renews.
+  if (kind === 'leader' || kind === 'job' || recipe === 'renewed') return undefined;
+  // A lock is taken with one command, and released with another.
+  const ofOneGroup = kind === 'lock' ? 1 / 2 : 1;
+  // Each of the 64 groups is on three nodes. They are placed by hash, so this allows for a node with twice its share.
+  const factor = option === 'raft-groups' ? Math.max(1, Math.floor(Math.min(nodes, 64) / 6)) : ofOneGroup;
   const isBounded = option === 'ra' && recipe === 'inventory';
   return { isBounded, lasting: factor * (isBounded ? raftRates.bounded : raftRates.remembered), peak: factor * raftRates.peak };
 }

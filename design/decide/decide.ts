@@ -66,10 +66,8 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
       const [other] = ranked;
       if (!isGoodFit(other) && !isGoodFit(first)) return [];
       if (other.option === first.option && isGoodFit(other) === isGoodFit(first)) {
-        if (fitsLoad(assumed) !== fitsLoad(changed))
-          return [
-            { value, share, result: `the generated code ${fitsLoad(changed) ? 'fits' : 'does not fit'}`, regret: share * minFitScore },
-          ];
+        const verdict = `the generated code ${fitsLoad(changed) ? 'fits' : 'does not fit'}`;
+        if (fitsLoad(assumed) !== fitsLoad(changed)) return [{ value, share, result: verdict, regret: share * minFitScore }];
         const [before, after] = [assumed, changed].map((one) => optionFor(kind, first.option, one));
         const needs = before?.recipe !== after?.recipe ? 'code' : id === kind.asks && before?.steps !== after?.steps && 'steps';
         return needs ? [{ value, share, result: `the same design needs other ${needs}`, regret: share }] : [];

@@ -127,7 +127,8 @@ function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly 
 function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranking {
   const lighter = simplerSufficientOptionName(candidates, answers);
   const running = bestOnExistingService(candidates, answers) ?? inMemoryOption(candidates, answers);
-  const merging = answers.offline ? bestThatMerges(candidates, answers) : undefined;
+  const mergers = candidates.filter(({ option }) => option.decides === 'each-side');
+  const merging = answers.offline ? bestThatFits(mergers, answers) : undefined;
   const ranked = candidates
     .map((candidate) => {
       const one = scoreCandidate(candidate, answers, needsServiceOrQuorum(candidate.option, answers) ? lighter : undefined);
@@ -144,11 +145,8 @@ function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranki
 /** Returns the best fitting option on a service that the team already runs. Redis does not qualify if duplicates do damage. */
 function bestOnExistingService(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
   const serves = (service: Service) => answers.runs?.includes(service) && (service !== 'redis' || answers.twice !== 'damage');
-  return candidates
-    .filter(({ option, fit, suffices }) => fit > minFitScore && option.on?.some(serves) && suffices())
-    .map((one) => scoreCandidate(one, answers))
-    .filter(({ score }) => score >= minFitScore)
-    .sort((one, other) => other.score - one.score)[0];
+  const running = candidates.filter(({ option, fit, suffices }) => fit > minFitScore && option.on?.some(serves) && suffices());
+  return bestThatFits(running, answers);
 }
 
 /** Returns the best option that needs no service or quorum and has no drawbacks, provided that the data may be lost and may be stale. */
@@ -161,9 +159,9 @@ function inMemoryOption(candidates: readonly Candidate[], answers: Answers): Ran
     .sort((one, other) => other.score - one.score)[0];
 }
 
-function bestThatMerges(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
-  const merging = candidates.filter(({ option }) => option.decides === 'each-side').map((one) => scoreCandidate(one, answers));
-  return merging.filter(({ score }) => score >= minFitScore).sort((one, other) => other.score - one.score)[0];
+function bestThatFits(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
+  const scored = candidates.map((one) => scoreCandidate(one, answers));
+  return scored.filter(({ score }) => score >= minFitScore).sort((one, other) => other.score - one.score)[0];
 }
 
 const queueReason = 'It takes an offline client’s changes too, but not on a node that is cut off.';

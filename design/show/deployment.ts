@@ -47,6 +47,7 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
   const probing = inEditor
     ? 'run “Netsplit: Doctor: Diagnose a Cluster Problem”, and choose “Copy the probe”'
     : `\`${probe} | netsplit doctor -\``;
+  const running = lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.${probeFault ? ` ${probeFault}` : ''}`);
   return [
     {
       title: 'The release does not boot until you do this',
@@ -65,12 +66,7 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
       ],
     },
     { title: 'Met by the generated files', items: results('met') },
-    {
-      title: 'Once it runs',
-      items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.${probeFault ? ` ${probeFault}` : ''}`).map(
-        (item) => ({ ...item, canWait: true }),
-      ),
-    },
+    { title: 'Once it runs', items: running.map((item) => ({ ...item, canWait: true })) },
   ].filter(({ items }) => items.length > 0);
 }
 

@@ -36,17 +36,12 @@ export function assumptionsText({ decision }: Report, explained = 1): string {
   return decision.assumed.map(({ text, otherwise }, index) => (index < explained ? `${text} ${otherwise}` : text)).join(' ');
 }
 
-/** Names the recommendation, if the user has picked another option. */
-export function recommendedInstead({ decision: { chosen, recommended, nothingFits } }: Report): string | undefined {
-  if (!chosen || !recommended || nothingFits) return undefined;
-  return `${recommended.name}, ${recommended.score} of 10 against ${chosen.score}. ${recommended.why}`;
-}
-
 /** Adds what the page and the terminal show beside the decision, for a place that has only the code. */
 export function standaloneWarningsOf(report: Report): readonly WarningGroup[] {
-  const instead = recommendedInstead(report);
+  const { chosen, recommended, nothingFits } = report.decision;
+  const instead = chosen && recommended && `${recommended.name}, ${recommended.score} of 10 against ${chosen.score}. ${recommended.why}`;
   return [
-    ...(instead ? [{ title: 'Recommended instead', items: [instead] }] : []),
+    ...(instead && !nothingFits ? [{ title: 'Recommended instead', items: [instead] }] : []),
     { title: 'Cost in a partition', items: [report.selected.guarantee.partitionCost], canWait: true },
     ...warningsOf(report),
   ];

@@ -160,10 +160,7 @@ function addToOptionList(target: InstallTarget, config: ObanInstance['config'], 
   const [first] = settingsOf(config, target);
   if (isSet || !first) return;
   const last = first.options.at(-1);
-  if (!last) {
-    byHand(first.path);
-    return;
-  }
+  if (!last) return void byHand(first.path);
   const text = draft.read(first.path) ?? '';
   const startsLine = text.slice(0, last.start).endsWith(`\n${indentationAt(text, last.start)}`);
   const indentation = `\n${indentationAt(text, last.start)}${startsLine ? '' : '  '}`;

@@ -1,10 +1,14 @@
 /** The recipes of the option `partisan`. */
 
+import { notesOf } from '../draft';
 import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import partisan from './hyparview.exs';
 import partisanMessages from './messages.ex';
 import peers from './peers.ex';
 import tls from './tls.exs';
+
+const settingsNote =
+  'In production, set `NODE_IP` to the node’s IPv4 address and `CLUSTER_DNS` to a name that resolves to all of them, and open port 10200 between the nodes.';
 
 function partisanRecipe(config: string, ...notes: readonly string[]): Recipe {
   return {
@@ -16,13 +20,7 @@ function partisanRecipe(config: string, ...notes: readonly string[]): Recipe {
     children: ['MyApp.Thing', 'MyApp.Thing.Peers'],
     needs: ['partisan'],
     connectsNodes: true,
-    notes: [
-      {
-        kind: 'boot',
-        text: 'In production, set `NODE_IP` to the node’s IPv4 address and `CLUSTER_DNS` to a name that resolves to all of them, and open port 10200 between the nodes.',
-      },
-      ...notes.map((text) => ({ kind: 'boot' as const, text })),
-    ],
+    notes: notesOf('boot', settingsNote, ...notes),
   };
 }
 

@@ -54,19 +54,14 @@ export const stableName: Requirement = {
         : discoveryAdviceFor(subject) && `${withDiscovery} \`Kubernetes.DNSSRV\` does.`;
       // Discovery by the pods' names asks in their namespace.
       const namespace = !fields['metadata.namespace'] && podTemplate(subject, variableLines(subject, { POD_NAMESPACE: namespaceField }));
+      const spec = block('spec', `serviceName: ${headlessServiceOf(subject)}`, parallelPolicy, namespace);
       return {
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
         action: 'Run the members in a StatefulSet, which has no `strategy`, and name each node after its pod.',
         advice: `${discovery ? `${discovery} ` : ''}${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Keep the ${kind} in the files until the StatefulSet runs: Flux, Argo CD and Helm can delete it as soon as it is gone from them. Then remove it, and delete it.`,
         examples: [
-          {
-            isNewWorkload: true,
-            ...inManifest(
-              subject,
-              `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', `serviceName: ${headlessServiceOf(subject)}`, parallelPolicy, namespace)}`,
-            ),
-          },
+          { isNewWorkload: true, ...inManifest(subject, `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${spec}`) },
           ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),
           ...examples,
         ],
