@@ -4,7 +4,11 @@ import { formatLimitAmount, type Limit, limits } from '../../core/text/limits';
 const rangeOf = (limit: Limit): string =>
   limit.least === undefined ? formatLimitAmount(limit) : `${formatLimitAmount(limit, limit.least)} to ${formatLimitAmount(limit)}`;
 
-const rowOf = (limit: Limit): string => `| ${limit.of} | ${rangeOf(limit)}${limit.past ? `. Beyond it: ${limit.past}` : ''} |`;
+const rowOf = (limit: Limit): string => `| ${limit.of} | ${rangeOf(limit)} |${limit.past ? ` ${limit.past} |` : ''}`;
+
+const rowsOf = (some: readonly Limit[]): string => some.map(rowOf).join('\n');
+
+const all = Object.values<Limit>(limits);
 
 export const limitsSection = (): string => `## Input limits
 
@@ -13,9 +17,15 @@ $ netsplit check --jobs 0
 netsplit: \`--jobs\` must be a whole number from 1 to 9999; got \`0\`.
 \`\`\`
 
-Input beyond a limit ends the command with exit status 2, unless its row says otherwise.
+Beyond these limits, the command skips a part of its work:
+
+| Input | Limit | Beyond it |
+| --- | --- | --- |
+${rowsOf(all.filter(({ past }) => past))}
+
+Beyond these, the command exits with status 2:
 
 | Input | Limit |
 | --- | --- |
-${Object.values<Limit>(limits).map(rowOf).join('\n')}
+${rowsOf(all.filter(({ past }) => !past))}
 `;

@@ -26,7 +26,7 @@ What to check:
 …
 \`\`\`
 
-The list *Before you deploy* compares the design's requirements with your deployment files, which the wizard reads as [doctor](doctor.md) does. It cannot see a secret store, so ignore a line that asks for a variable that you set there. In the JSON, each requirement has a status:
+The list *Before you deploy* compares the design's requirements with your deployment files, which the wizard reads as [doctor](doctor.md) does. The wizard cannot see your secret store, so it may ask for a variable that you have already set there. In the JSON, each requirement has a status:
 
 - \`not-met\`: your files lack what it asks for, or contradict it.
 - \`unknown\`: your files do not show whether it is met.
@@ -51,14 +51,25 @@ k8s/shop.yaml
 
 If your project has no node discovery, the wizard adds a libcluster topology. If it knows your platform (\`kubernetes\`, \`fly\` or \`hosts\`), it also creates the start script that names the node, and any manifests that you lack. Later runs update these files until you edit them. The wizard changes no other script or manifest. **The generated files have not been tried on a real platform**, only in network namespaces that imitate one.
 
-| Platform | Usual names and discovery | For \`:ra\`, Khepri or Mnesia |
-| --- | --- | --- |
-| Kubernetes | Pod address, \`Kubernetes.DNS\` | A StatefulSet's pod names, \`Kubernetes.DNSSRV\` |
-| Fly.io | Private IPv6 address, \`DNSPoll\` | \`ID.vm.APP.internal\`, listed in \`CLUSTER_NODES\` |
-| Fixed hosts, Compose services | Host names, listed in \`CLUSTER_NODES\` | Host names, listed in \`CLUSTER_NODES\` |
-| Compose replicas, or not known | \`DNSPoll\` on the DNS name in \`CLUSTER_DNS\` | Your names, listed in \`CLUSTER_NODES\` |
+For most designs, the nodes find each other like this:
 
-Raft and Mnesia need stable node names, so the wizard rules them out if your nodes find each other by IP address. That is the case with \`DNSPoll\`, or if one of your files turns on \`DNSCluster\`. If your addresses and disks are stable after all, pass \`--set disks=true\`.
+| Platform | Host in the node's name | Discovery |
+| --- | --- | --- |
+| Kubernetes | The pod's IP address | \`Kubernetes.DNS\` |
+| Fly.io | The private IPv6 address | \`DNSPoll\` |
+| Fixed hosts, or separate Compose services | The host name | The list in \`CLUSTER_NODES\` |
+| Compose replicas, or an unknown platform | The IP address | \`DNSPoll\` on the DNS name in \`CLUSTER_DNS\` |
+
+\`:ra\`, Khepri and Mnesia need stable node names, so they use these instead:
+
+| Platform | Host in the node's name | Discovery |
+| --- | --- | --- |
+| Kubernetes | The pod's name in a StatefulSet | \`Kubernetes.DNSSRV\` |
+| Fly.io | \`ID.vm.APP.internal\` | The list in \`CLUSTER_NODES\` |
+| Fixed hosts, or separate Compose services | The host name | The list in \`CLUSTER_NODES\` |
+| Compose replicas, or an unknown platform | A name that you choose | The list in \`CLUSTER_NODES\` |
+
+The wizard rules these three stores out if your nodes already find each other by IP address. That is the case with \`DNSPoll\`, or if one of your files turns on \`DNSCluster\`. If your addresses and disks are stable after all, pass \`--set disks=true\`.
 
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
@@ -95,13 +106,15 @@ $ cat k8s/shop.yaml
 …
 \`\`\`
 
-The \`startupProbe\` pauses a rollout until the restarted member has caught up in every store of the project. It needs the other two settings shown above; without them, no pod becomes ready after all pods restart. Check the release's path in the probe's command, and deploy the manifest with an image that contains \`Shop.StartupProbe\`.
+The \`startupProbe\` pauses a rollout until the restarted member has caught up in every store of the project. It needs the other two settings shown above; otherwise, a restart of all pods leaves them all unready. Check the release's path in the probe's command, and deploy the manifest with an image that contains \`Shop.StartupProbe\`.
 
 On other platforms, make your deploy wait for \`Shop.StartupProbe.check!/0\`. Do not call it from a health check that restarts the node.
 
+The probe behaves like this:
+
 - Until you form the group with \`form/0\`, the probe passes as soon as the application runs.
-- Once the probe has passed, it does not run again, so a running pod stays ready without a majority.
-- A member that restarts without a majority stays unready, and keeps running.
+- Once the probe has passed, it does not run again, so a running pod stays ready even if the majority is lost.
+- A member that restarts and cannot reach a majority stays unready, and keeps running.
 - A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can apply the log, and delete that pod.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
@@ -111,14 +124,16 @@ The probe was tested on real releases, but not on Kubernetes.
 
 ### Measured limits
 
+A Raft member remembers its replies for two hours, to answer retries. Each snapshot copies these replies.
+
 | Code | Limit | Beyond it |
 | --- | --- | --- |
-| The inventory on \`ra\` | 2,000 commands a second, of which 200 may be deliveries of new stock. An order takes two commands. | Not measured. |
-| Other code on \`ra\`, \`followers\` | 200 commands a second, with 3 GB of memory on each member. A lock takes two commands. | Commands time out during a snapshot, which copies the two hours of replies that a member remembers for retries. |
+| The inventory on \`ra\` | 2,000 commands a second, of which 200 may be deliveries of new stock. An order takes two commands. The limit is derived from the commands' CPU time. | Not measured. |
+| Other code on \`ra\` or \`followers\` | 200 commands a second, with 3 GB of memory on each member. A lock takes two commands. | Commands time out during a snapshot. |
 | \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The remembered replies need more than 3 GB. |
 | \`delta-crdt\` | 20,000 entries on up to 5 nodes, or 4,000 on up to 20 | Writes time out on a node that has just joined. |
 
-Raft's limits are averages over two hours, and a short peak may reach 5,000 commands a second. If your load has such peaks, give the peak as \`writesPerSecond\` and the average as \`sustainedWrites\`:
+Raft's limits are averages over two hours, and a short peak may reach an estimated 5,000 commands a second. If your load has such peaks, give the peak as \`writesPerSecond\` and the average as \`sustainedWrites\`:
 
 \`\`\`sh
 netsplit decide --kind state --set runs=none --set writesPerSecond=3000 --set sustainedWrites=150 --code .
@@ -138,8 +153,8 @@ Code: \`Shop.Seats\`. Netsplit’s CI fault-tests this on real nodes.
 The wizard names the strongest test of each recipe, in these terms:
 
 - **Netsplit's CI** uses no packages from Hex. It compiles the recipes with the real \`:ra\` 2 and Khepri, and with stubs for the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
-- **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
-- **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
+- **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. It also removes the lines that provide a guarantee, to check that a test then fails.
+- **A drill** runs the code while real nodes are cut apart or stopped. Other tests may not cover partitions.
 - **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
 
 ### Generated drill files
@@ -160,7 +175,7 @@ To test generated code from the wizard in VS Code:
 3. Click *Test it on real nodes*. This runs the code's drill file, as [the Testing view](editors.md#races-and-drills) would, and can take a few minutes.
 4. Click a drill's name to see its timeline.
 
-A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture then shows the measured behaviour. If that differs from what the design promises, it shows both. The result stays until the next test or a reload of the window. Test again after you edit the code.
+A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture then shows the measured behaviour. If that differs from what the design promises, the picture shows both. The result stays until the next test or a reload of the window. Test again after you edit the code.
 `;
 }
 
