@@ -47,7 +47,7 @@ outputs:
     description: The path of the drill's picture, an HTML file
     value: ${{ steps.run.outputs.picture }}
   reports:
-    description: The path of a folder with both, each command's report and the drill's history
+    description: The path of a folder with the SARIF file, the picture, each command's report and the drill's history
     value: ${{ steps.run.outputs.reports }}
 
 runs:

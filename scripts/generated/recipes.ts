@@ -152,7 +152,7 @@ Code: \`Shop.Seats\`. Netsplit’s CI fault-tests this on real nodes.
 
 The wizard names the strongest test of each recipe, in these terms:
 
-- **Netsplit's CI** uses no packages from Hex. It compiles the recipes with the real \`:ra\` 2 and Khepri, and with stubs for the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+- **Netsplit's CI** compiles the recipes with the real \`:ra\` 2 and Khepri, which it takes from RabbitMQ's package. It downloads nothing from Hex, so stubs replace the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. It also removes the lines that provide a guarantee, to check that a test then fails.
 - **A drill** runs the code while real nodes are cut apart or stopped. Other tests may not cover partitions.
 - **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
