@@ -24,7 +24,8 @@ export function requesterFix(file: FileFacts, call: Call, pair: Tuple, project: 
   const locks = [...locksIn(file), ...elsewhere.filter(({ path }) => path !== file.path)];
   const resource = resourceOf(file, pair);
   if (locks.filter((lock) => shapesOverlap(lock.resource, resource)).length > 1) return undefined;
-  if (file.exprs.some((e) => e !== pair && e.kind === 'tuple' && isSameCode(e, pair)) || mayNest(file, call, project)) return undefined;
+  const alike = pairsIn(file).filter((other) => other.pair !== pair && shapesOverlap(other.resource, resource));
+  if (alike.some((other) => isSameCode(other.pair, pair)) || mayNest(file, call, project)) return undefined;
   return { title: 'Use self() as the requester', edits: [replace(pair.range, `{${textOf(file, pair.range)}, self()}`)] };
 }
 
@@ -39,8 +40,14 @@ function mayNest(file: FileFacts, call: Call, project: ProjectFacts | undefined)
 
 const globalLockFunctions = [':global.trans', ':global.set_lock', ':global.del_lock'];
 
-const locksIn = (file: FileFacts) =>
-  callsTo(file, globalLockFunctions).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) }));
+const locksIn = onceFor((file: FileFacts) =>
+  callsTo(file, globalLockFunctions).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) })),
+);
+
+/** Any pair may be a lock id that goes to a helper. */
+const pairsIn = onceFor((file: FileFacts) =>
+  file.exprs.flatMap((pair) => (pair.kind === 'tuple' && pair.items.length === 2 ? { pair, resource: resourceOf(file, pair) } : [])),
+);
 
 function resourceOf(file: FileFacts, id: Expr | undefined): Shape {
   const [resource] = tupleItems(id && definitionOf(file, id));
