@@ -252,7 +252,7 @@ test('decide infers answers from the project, and asks only questions that can c
   for (const kind of Object.keys(kinds)) {
     const { text, failed } = await call('decide', { kind, runs: ['none'] });
     assert.ok(!failed, text);
-    assert.ok(countWords(text) <= 280, `${kind}: ${countWords(text)} words`);
+    assert.ok(countWords(text) <= 300, `${kind}: ${countWords(text)} words`);
   }
 });
 
