@@ -216,7 +216,7 @@ function addChildren(children: readonly string[], paths: readonly string[], serv
     return void draft.note('code', `The list of your application's children was not found. Add ${list} to it.`);
   }
   if (found === undefined) draft.create(path, edited, 'The supervision tree.');
-  else draft.edit(path, edited, 'Adds the new processes to the supervision tree.');
+  else draft.edit(path, edited, 'Supervises the new processes.');
   if (hasCallback) return;
   const module = /\bdefmodule\s+([\w.]+)/.exec(edited)?.[1] ?? write('MyApp.Application');
   const withModule = withCallbackModule(mix, module);

@@ -28,7 +28,7 @@ export const cart = kindFrom(page, {
       ({ offline, twice, partition, shared }) => ({
         steps: [
           deltaCrdt.steps[0],
-          'Set quantities with {the generated|your} `put/3`, and call `clear/1` at checkout. A cart expires when its newest remaining item, as any one node sees it, is seven days old.',
+          'Set quantities with {the generated|your} `put/3`, and call `clear/1` at checkout. A cart expires once any node sees only items older than seven days.',
           'Put `ready?/0` into the readiness probe, and deploy one node at a time.{setup}',
         ],
         watch: [
