@@ -17,6 +17,7 @@ interface MeasuredFinding extends ScoreEntry {
    * rule id.
    */
   readonly keys: readonly string[];
+  readonly message: string;
 }
 
 /** Returns an entry for each label and planted bug, and for each unlabelled error, warning or refused edit. */
@@ -31,8 +32,8 @@ export async function measure(checkout: string, { name, labels, plants }: Reposi
   for (const plant of plants) {
     const before = plant.project ? await findingsIn(checkout, name, plant.project) : found;
     const after = await findingsIn(checkout, name, plant.project, plant);
-    const isNew = ({ severity, keys }: MeasuredFinding): boolean =>
-      keys.some((key) => !before.some((old) => old.severity === severity && old.keys.includes(key)));
+    const isNew = ({ severity, message, keys }: MeasuredFinding): boolean =>
+      keys.some((key) => !before.some((old) => old.severity === severity && old.message === message && old.keys.includes(key)));
     const hit = after.find((each) => plant.rules?.split(' ').includes(each.rule) && isNew(each));
     entries.push({ repository: name, place: plant.id ?? '', rule: 'planted', severity: hit?.severity ?? 'none', edit: 'no' });
   }
@@ -76,6 +77,7 @@ async function findingsIn(checkout: string, repository: string, project = '', pl
         place: placeOf(finding.range),
         rule: finding.rule.id,
         severity: finding.severity,
+        message: finding.message,
         edit: refusal ? 'refused' : offered,
         detail: refusal ? `${finding.message} The edit "${refusal.title}" ${refusal.reason}.` : finding.message,
         keys: [...places, ...places.flatMap(({ duplicates = [] }) => duplicates)].flatMap(
