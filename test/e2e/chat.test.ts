@@ -177,6 +177,11 @@ step('the hover has the assistant’s words as plain text, and its link leads th
   await workbench.picture('suspicion');
   await link.click();
   await dialog().getByRole('button', { name: 'Allow Runs' }).click();
+  // VS Code takes half a second to notice the server's new definition. It then stops the old server, and the next message starts it.
+  await filled().waitFor();
+  await workbench.run('MCP: List Servers');
+  await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText: /Netsplit.*Stopped/ }).waitFor();
+  await workbench.page.keyboard.press('Escape');
   const file = 'test/netsplit/mailer.drill.exs';
   const { text, results } = await send(
     [
