@@ -140,7 +140,8 @@ step('rerunning a drill removes “survived” from its label', async () => {
 
 step('the palette command runs the drill file, and its progress page can cancel the run', async () => {
   await workbench.runInLab('Drill for Split Brain and Lost Writes');
-  await row(/poll\.drill\.exs.*(?:Queued|Running)/).waitFor();
+  // VS Code updates a row's icon with its state, but its accessible name only when it redraws the tree.
+  await row('poll.drill.exs').locator('.codicon-testing-queued-icon, .codicon-loading').waitFor();
   await shown().getByRole('heading', { name: 'Drills in inventory' }).waitFor();
   await workbench.picture('drill-running');
   await button('Cancel').click();
