@@ -48,7 +48,7 @@ export const tasks = {
   design: {
     title: 'Design',
     description: 'Choose where shared state lives or which node runs a job, and test the choice',
-    needs: ['Tools', 'Method', 'Run', 'Reproduce'],
+    needs: fullMethod,
     argument: { name: 'goal', description: 'What to build, such as "seat reservations"' },
   },
 } satisfies Readonly<Record<string, Task>>;
@@ -61,11 +61,13 @@ const joinPrompt = (title: string, subject: string | undefined, headings: readon
 /** Builds an MCP prompt, which has the whole method. `subject` is Markdown, in which the caller has already quoted all code and logs. */
 export const promptOf = ({ title, needs }: Task, subject?: string): string => joinPrompt(title, subject, [...needs, ...fullMethod]);
 
-/** Builds the editor's prompt, which has only the sections that the task needs. `canMark` asks a review to underline its suspicions. */
-export function editorPromptOf(name: TaskName, subject: string, canMark: boolean): string {
-  const { title, needs } = tasks[name];
-  return joinPrompt(title, subject, name === 'review' && canMark ? [...needs, 'Underline'] : needs);
-}
+/** `canMark` asks a review to underline its suspicions. */
+const editorSectionsOf = (name: TaskName, canMark: boolean): readonly string[] =>
+  name === 'review' && canMark ? [...tasks[name].needs, 'Underline'] : tasks[name].needs;
+
+/** Builds the prompt that the editor copies, or types into a chat without prompt files. It has the whole method. */
+export const editorPromptOf = (name: TaskName, subject: string, canMark: boolean): string =>
+  joinPrompt(tasks[name].title, subject, [...editorSectionsOf(name, canMark), ...fullMethod]);
 
 /** The skill is written to both paths: Codex reads only the first, and Claude Code only the second. */
 export const skillPaths = ['.agents/skills/netsplit/SKILL.md', '.claude/skills/netsplit/SKILL.md'] as const;
@@ -91,10 +93,10 @@ export function skillMarkdown(): string {
   return `${[frontMatter('netsplit', description), '# Netsplit', joinSections(...fullMethod, 'Read the code'), '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
 }
 
-/** VS Code's prompt files, by file name. The chat adds what the user types after the slash command. */
+/** VS Code's prompt files, by file name. Each has only its task's sections; the chat adds what the user types after the slash command. */
 export function promptFiles(): readonly (readonly [name: string, text: string])[] {
   return (Object.keys(tasks) as TaskName[]).map((name) => [
     `netsplit-${name}.prompt.md`,
-    `${frontMatter(`netsplit-${name}`, tasks[name].description)}\n\n${editorPromptOf(name, '', true)}\n`,
+    `${frontMatter(`netsplit-${name}`, tasks[name].description)}\n\n${joinPrompt(tasks[name].title, undefined, editorSectionsOf(name, true))}\n`,
   ]);
 }

@@ -36,12 +36,13 @@ test('the manifest contributes each prompt file, and none has a variable or a re
 test('each prompt file has only the sections that its task needs', () => {
   assert.deepEqual(
     promptFiles().map(([, text]) => text.match(/(?<=^## ).+/gm)?.join(', ')),
-    ['Tools, Method, Run, Reproduce, Fix', 'Read the code, Underline', 'Tools, Method, Run, Reproduce'],
+    ['Tools, Method, Run, Reproduce, Fix', 'Read the code, Underline', 'Tools, Method, Run, Reproduce, Fix'],
   );
 });
 
 test('the skill and both review prompts take the change unless files are named, and only the editor’s names its tool', () => {
-  const parts = editorPromptOf('review', '', false).split('\n\n');
+  const [own = ''] = editorPromptOf('review', '', false).split('\n\n## Tools\n');
+  const parts = own.split('\n\n');
   const inEditor = new Map(promptFiles()).get('netsplit-review.prompt.md') ?? '';
   const { name } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.languageModelTools[0];
   for (const text of [skillMarkdown(), promptOf(tasks.review), inEditor]) {
@@ -49,6 +50,14 @@ test('the skill and both review prompts take the change unless files are named, 
     assert.match(text, /If the user names files.*Otherwise\stake their change.*merge base/s);
     assert.equal(text.includes(name), text === inEditor);
   }
+});
+
+test('a copied prompt has the whole method, and the prompt file for a design says how to elect a leader', () => {
+  for (const name of ['investigate', 'review', 'design'] as const)
+    assert.match(editorPromptOf(name, '', false), /^## Method$.*--offline.*^## Fix$/ms, name);
+  const files = new Map(promptFiles());
+  assert.match(files.get('netsplit-design.prompt.md') ?? '', /fencing token/);
+  assert.doesNotMatch(files.get('netsplit-review.prompt.md') ?? '', /^## Fix$/m);
 });
 
 test('the MCP instructions fit in 2 KB, and each prompt works with and without its argument', async (t) => {
