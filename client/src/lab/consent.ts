@@ -96,8 +96,8 @@ async function askOnce(
   const { name, tool, question, effect, args, described, env } = asked;
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || asked.mixEnv;
   const key = `${name}.confirmed:${root}`;
-  // The values may be secrets, so only their hash is stored.
-  const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(JSON.stringify([mixEnv, args, env])));
+  // The values may be secrets, so only their hash is stored. A consent without `shell` did not cover the shell's variables.
+  const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(JSON.stringify([mixEnv, args, env, 'shell'])));
   const terms = new Uint32Array(hash).join();
   if (workspaceState.get(key) !== terms) {
     const detail = [
