@@ -24,35 +24,37 @@ defmodule MyApp.Thing do
   `:released` when the order is closed.
   """
   def reserve(order_id, item, quantity) when is_integer(quantity) and quantity > 0,
-    do: command({:reserve, order_id, item, quantity})
+    do: repeatable({:reserve, order_id, item, quantity})
 
   @doc """
-  Releases the order's stock. Call it for orders that are not paid. While it is remembered, the
-  order then refuses reservations, also one that timed out and arrives late.
+  Releases the order's stock. Call it for every order that is not paid, even after `:sold_out`.
+  While it is remembered, the order then refuses reservations, also a try that arrives late.
   """
   def release(order_id) do
-    with {:error, :not_reserved} <- command({:close, order_id, :released}),
-         do: command({:release_early, order_id})
+    with {:error, :not_reserved} <- repeatable({:close, order_id, :released}),
+         do: repeatable({:release_early, order_id})
   end
 
   @doc "Marks the order as paid, so that its stock is never released."
-  def sell(order_id), do: command({:close, order_id, :sold})
+  def sell(order_id), do: repeatable({:close, order_id, :sold})
 
   @doc "The available stock: `{:ok, quantity}`, or `{:error, :unknown}` without a majority."
   def available(item), do: Raft.query(:available, [item])
 
   @doc """
-  Lets a closed order be forgotten once `count` others have closed. A new group has this limit.
+  Lets a closed order be forgotten once `count` others have closed. `form/0` sets this limit,
+  unless the majority is lost at that moment.
 
-  An older one gets it only by this call, after which code without this function cannot run it.
+  An older group gets it only by this call, after which code without this function cannot run it.
   """
   @spec limit_closed(pos_integer) :: :ok | {:error, term}
   def limit_closed(count \\ 360_000) when is_integer(count) and count > 0,
     do: command({:limit_closed, count})
 
-  # Only for commands that the state makes idempotent: an automatic retry runs them again. Give
-  # any other an id, as `deliver/3` does.
-  defp command(command),
+  defp command(command), do: Raft.command(:crypto.strong_rand_bytes(16), command)
+
+  # Keeps no reply, so an automatic retry runs the command again. The state must make it idempotent.
+  defp repeatable(command),
     do: Raft.command({Machine, :repeatable, :crypto.strong_rand_bytes(16)}, command)
 
   # Called by `MyApp.Thing.Machine` on each member. It must be deterministic: no clock, random

@@ -54,8 +54,11 @@ defmodule RaftTest do
   end
 
   test "a new group limits its closed orders, and keeps no reply for an order" do
-    %{data: %{limit: 360_000}, recent: replies} = state()
+    %{data: %{limit: 360_000}, recent: before} = state()
     :ok = Stock.limit_closed(2)
+    # Users' own commands go through the same helper, and rely on its deduplication.
+    %{recent: replies} = state()
+    assert map_size(replies) > map_size(before)
     for id <- ~w(a b c d e)a, do: :ok = Stock.release(id)
     for id <- ~w(c d e)a, do: assert(Stock.reserve(id, :none, 1) == {:error, :released})
     assert Stock.reserve(:a, :none, 1) == {:error, :sold_out}
