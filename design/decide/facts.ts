@@ -40,7 +40,6 @@ export function templateVariablesOf(
     regions: answers.regions === true,
     noCluster: network === 'none',
     openNetwork: network === 'open',
-    runsPostgres: answers.runs?.includes('postgres') === true,
     noDatabase: missingInfrastructureFor(option, answers).includes('no-database'),
     offline: answers.offline === true,
     sequence: answers.numbering === 'increasing' || answers.numbering === '64-bit',

@@ -3,7 +3,6 @@ import { kindFrom } from '../option-page';
 import type { Answers } from '../questions';
 import { lacksPermanentHold, redisAsArbiter, reuseFromKind } from '../variants';
 import { concurrency } from './concurrency';
-import { inventory } from './inventory';
 import page from './place.md';
 
 const renewedPlaceOverrides = ({ survives }: Answers): Partial<Option> => ({ held: {}, ...(survives && lacksPermanentHold) });
@@ -29,7 +28,7 @@ export const place = kindFrom(page, {
       reuseFromKind('concurrency', concurrency, 'redis', (answers) => ({ ...renewedPlaceOverrides(answers), ...redisAsArbiter(answers) })),
     ],
     'key-value': [8, 'One record lists the holders, and a conditional write rejects a join that raced.', staleHolderPenalty],
-    ra: [7, 'One replicated log orders all joins, without a database.', reuseFromKind('inventory', inventory, 'ra', staleHolderPenalty)],
+    ra: [7, 'One replicated log orders all joins, without a database.', reuseFromKind('inventory', { fits: {} }, 'ra', staleHolderPenalty)],
     presence: [7, 'A place ends with its process, but joins at the same moment can overfill a room.'],
   },
 });

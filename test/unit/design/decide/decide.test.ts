@@ -463,6 +463,18 @@ test('the recommendation for events does not mention chat rooms', () => {
   assert.doesNotMatch(JSON.stringify(recommended), /\broom/);
 });
 
+test('a place on Raft has its own steps, although its code is the inventory’s', () => {
+  const { option, steps } = decide({ kind: 'place', runs: ['none'] }).recommended!;
+  assert.equal(option, 'ra');
+  assert.match(steps.join(' '), /`deliver\/3` once, not at each boot/);
+});
+
+test('only a document without a database, which gets no code, is said to be only in memory', () => {
+  const watchOf = (answers: Situation) => decide({ kind: 'document', ...answers }).recommended!.watch.join(' ');
+  assert.match(watchOf({ runs: ['none'] }), /only in memory/);
+  for (const answers of [{}, { runs: ['postgres'] }]) assert.doesNotMatch(watchOf(answers), /only in memory/);
+});
+
 const reportFor = (decision: Decision) => reportOf(decision, { dependencies: [], files: new Map() });
 
 test('every answer is at most 500 words', () => {
