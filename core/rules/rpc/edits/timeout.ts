@@ -4,8 +4,8 @@ import { codeAround } from '../../../analysis/summaries/project-code';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { isLogging } from '../../../analysis/values/logging';
-import { usesOfValue } from '../../../analysis/values/result-branches';
-import { enclosing, type FileFacts } from '../../../elixir/facts';
+import { resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
+import { ancestorsOf, enclosing, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, isAtom, labelOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument } from '../../../lint/edits/basic';
@@ -42,7 +42,9 @@ function mayMisreadTimeout(file: FileFacts, call: Call): boolean {
   if (name?.kind === 'atom' && name.value.includes('alive')) return uses.some(({ kind }) => kind !== 'returned');
   const takesData = (by: Expr): boolean =>
     by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !exprsRunBy(file, [by]).some((e) => isAtom(e, 'badrpc'));
-  return !uses.some(({ kind }) => kind === 'matched') && uses.some((use) => use.kind === 'operand' && takesData(use.by));
+  const holderOf = (e: Expr) => [...ancestorsOf(file, e)].find(({ kind }) => !['tuple', 'list', 'map', 'pair'].includes(kind)) ?? [];
+  const takers = [...uses.flatMap((use) => (use.kind === 'operand' ? use.by : [])), ...resultOccurrencesOf(file, call).flatMap(holderOf)];
+  return !uses.some(({ kind }) => kind === 'matched') && takers.some(takesData);
 }
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
