@@ -124,7 +124,14 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
   const fails = call.name === 'insert!' || definitionOf(file, row).kind === 'map' || failsMatchOnError(file, call);
   const raises = fails && !enclosingRunnersOf(file, call).includes('rescue');
   const isReturned = usesOfValue(file, call).every(({ kind }) => kind === 'returned');
-  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned, builtBy: calledName(definitionOf(file, row)) };
+  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned, builtBy: builderOf(file, row) };
+}
+
+/** Skips steps such as `put_change`, which keep the constraints of the changeset that they get. */
+function builderOf(file: FileFacts, changeset: Expr): string {
+  const e = definitionOf(file, changeset);
+  const isStep = e.kind === 'call' && /^Ecto\.Changeset\.(?!change$|cast$)/.test(calledName(e));
+  return isStep && e.args[0] ? builderOf(file, e.args[0]) : calledName(e);
 }
 
 /** Whether an `{:error, changeset}` from the call raises at each of its uses, in a `=` or a `case`. A `with` passes it on. */
