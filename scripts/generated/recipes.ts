@@ -124,7 +124,7 @@ The probe was tested on real releases, but not on Kubernetes.
 
 ### Measured limits
 
-A Raft member remembers its replies for two hours, to answer retries. Each snapshot copies these replies.
+A Raft member remembers each reply for one to two hours, to answer retries. Each snapshot copies these replies.
 
 | Code | Limit | Beyond it |
 | --- | --- | --- |
