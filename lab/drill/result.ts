@@ -1,6 +1,6 @@
 /** The results of `netsplit drill`, as plain data for the reports, the picture and the editor. Types only. */
 import type { Severity } from '../../core/lint/rule';
-import type { Measurement } from '../../core/picture/types';
+import type { Measurement, PossibleCause } from '../../core/picture/types';
 import type { DrillHistory, DrillOutline, Label, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import type { DrillSpec } from './spec';
@@ -16,15 +16,6 @@ export interface DrillStep {
   /** A call with its value, to draw in the node's lane. */
   readonly label?: string;
   readonly place?: Place;
-}
-
-/** A finding of `netsplit check` that can cause a failure. */
-export interface PossibleCause {
-  readonly rule: string;
-  readonly message: string;
-  readonly place: Place;
-  /** Whether the finding has a fix or a suggestion. */
-  readonly hasEdit?: boolean;
 }
 
 export interface DrillFailure {

@@ -1,12 +1,14 @@
 /** Turns drill histories into results, findings, and the problems that made a run inconclusive. */
+
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import type { PossibleCause } from '../../../core/picture/types';
 import { maskElixir } from '../../../core/text/mask';
 import { formatSeconds } from '../../../core/text/words';
 import { disk } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import type { Picture } from '../../../lab/drill/picture/picture';
-import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
+import type { DrillFailure, DrillResult } from '../../../lab/drill/result';
 import type { DrillHistory } from '../../../lab/history/drill';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';

@@ -1,10 +1,12 @@
 /** The findings of `netsplit check` that can explain a failure of a drill. */
+
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import type { PossibleCause } from '../../../core/picture/types';
 import { rules } from '../../../core/rules/index';
 import { isOneOf } from '../../../core/text/one-of';
 import { positionAt } from '../../../core/text/positions';
-import type { DrillFailure, PossibleCause } from '../../../lab/drill/result';
+import type { DrillFailure } from '../../../lab/drill/result';
 import { relativePath } from '../files/shown-paths';
 import { findTargets } from '../lint/find-targets';
 import { lintTargets } from '../lint/lint-targets';

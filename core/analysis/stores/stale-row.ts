@@ -1,30 +1,26 @@
 /** Locates the cause of a race on a stale row: the first use of a conflicting column between the read and the update. */
+
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionsIn, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { lineStarts, positionAt } from '../../text/positions';
+import type { ObservedFrame } from '../../text/race-evidence';
 import { calleesOf, callSiteOf, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
 import { dependenciesOf } from '../values/data-flow';
 
-/** A line of a file, counted from 1. */
-interface Line {
-  readonly path: string;
-  readonly line: number;
-}
-
 /** The read and the update that a failing race recorded. */
 interface StaleRow {
   /** The line that reads the row or, if `isArgument`, a line of the function that receives the row. */
-  readonly read: Line;
+  readonly read: ObservedFrame;
   readonly isArgument: boolean;
   readonly columns: readonly string[];
-  readonly update: Line;
+  readonly update: ObservedFrame;
 }
 
 /** A function's first use of a conflicting column, and whether the function reaches the update. */
 interface RowUsage {
-  readonly use: Line | undefined;
+  readonly use: ObservedFrame | undefined;
   readonly updates: boolean;
 }
 
@@ -34,17 +30,18 @@ const maxCallDepth = 5;
  * Returns the first line that uses one of the columns, following the row into callees. Undefined if there is none, or if no path to the
  * update is found.
  */
-export function firstStaleColumnUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): Line | undefined {
+export function firstStaleColumnUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): ObservedFrame | undefined {
   const starts = new Map<string, readonly number[]>();
-  function lineOf({ path, text }: FileFacts, offset: number): Line {
+  function lineOf({ path, text }: FileFacts, offset: number): ObservedFrame {
     if (!starts.has(path)) starts.set(path, lineStarts(text));
     return { path, line: positionAt(starts.get(path) ?? [], offset).line };
   }
-  const isAt = (file: FileFacts, call: Call, { path, line }: Line) => file.path === path && lineOf(file, call.callee.start).line === line;
+  const isAt = (file: FileFacts, call: Call, { path, line }: ObservedFrame) =>
+    file.path === path && lineOf(file, call.callee.start).line === line;
 
   function follow(file: FileFacts, holder: FunctionClause, sources: ReadonlySet<Expr>, hops: number): RowUsage {
     const hasRow = (e: Expr) => [...dependenciesOf(file, e)].some((each) => sources.has(bindingOf(file, each)?.at ?? each));
-    let use: Line | undefined;
+    let use: ObservedFrame | undefined;
     // Ids are in the order of evaluation.
     for (const e of exprsIn(file, holder)) {
       if (usesColumn(file, e, columns, (subject) => sources.has(subject) || hasRow(subject))) use ??= lineOf(file, e.range.start);

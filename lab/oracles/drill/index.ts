@@ -1,6 +1,14 @@
 /** Runs the drill oracles, on a cluster's current state (`problemsNow`) or on its whole timeline (`examine`). */
 import { countWithNoun } from '../../../core/text/words';
-import { consoleLabel, type DrillEvent, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
+import {
+  consoleLabel,
+  type DrillEvent,
+  type DrillHistory,
+  type EventOf,
+  type Label,
+  type ScenarioName,
+  type Timeline,
+} from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import { blindSpotsOf } from './blind-spots';
@@ -113,8 +121,6 @@ export interface Examination {
   /** The acknowledged values that were neither read back after the last fault nor found to be lost. */
   readonly unchecked: ReadonlySet<number>;
 }
-
-type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;
 
 /** The facts about a whole timeline, and the results that accumulate while `examine` replays it. */
 interface Examiner {
