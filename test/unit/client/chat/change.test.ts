@@ -25,8 +25,15 @@ test('the change is what is uncommitted in the folder, or else the branch since 
   git('config', 'status.showUntrackedFiles', 'no');
   writeFileSync(path.join(app, 'new.ex'), '');
   assert.deepEqual(await findChange(app), { kind: 'uncommitted' });
+  const stale = commit('app/old.ex');
+  git('branch', 'develop');
+  git('branch', 'master');
   const pushed = commit('app/a.ex');
   assert.equal(await findChange(app), undefined);
+  git('checkout', '-q', 'develop');
+  commit('app/next.ex');
+  assert.deepEqual(await findChange(app), { kind: 'branch', base: stale });
+  git('checkout', '-q', 'main');
   git('update-ref', 'refs/remotes/origin/main', pushed);
   const unpushed = commit('app/b.ex');
   assert.deepEqual(await findChange(app), { kind: 'branch', base: pushed });
