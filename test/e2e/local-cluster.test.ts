@@ -309,6 +309,18 @@ step('a drill gets the variables of direnv too', async () => {
   restore();
 });
 
+step('cancelling a test run ends its wait for the prompt, and closes that terminal', async () => {
+  const asking = workbench.page.locator('.xterm-rows:visible', { hasText: 'Load .env?' });
+  const reading = workbench.page.locator('.statusbar-item', { hasText: 'Reading your shell’s variables' });
+  rmSync(path.join(home, 'answer'));
+  await workbench.run('Test: Rerun Last Run');
+  for (const each of [reading, asking]) await each.waitFor();
+  await workbench.run('Test: Cancel Test Run');
+  for (const each of [reading, asking]) await each.waitFor({ state: 'hidden' });
+  await workbench.run('Notifications: Clear All Notifications');
+  writeFileSync(path.join(home, 'answer'), '');
+});
+
 step('it asks before saving if tasks do, and a second attempt keeps the terminal of a failed one', async () => {
   await setFolderSettings('asks', { 'task.saveBeforeRun': 'prompt' });
   const file = path.join(folder, 'lib/draft.ex');

@@ -1,5 +1,14 @@
 /** Checks whether the editor may run a project's code: it must be on disk, in a trusted workspace, and confirmed once by the user. */
-import { CancellationError, commands, type ExtensionContext, ProgressLocation, type Uri, window, workspace } from 'vscode';
+import {
+  CancellationError,
+  type CancellationToken,
+  commands,
+  type ExtensionContext,
+  ProgressLocation,
+  type Uri,
+  window,
+  workspace,
+} from 'vscode';
 import { variablesOf, verifyVariables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { verifyArguments } from '../verify/settings';
@@ -47,9 +56,16 @@ function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'en
   return { ...settingsOf(tool, (setting) => settings.get(setting)), env };
 }
 
-/** Asks the user, once, for consent to run the project. Returns the CLI invocation, or undefined if they decline. */
-export function confirmRun(context: ExtensionContext, cli: LabCli, tool: RunKind, root: Uri): Promise<Invocation | undefined> {
-  return askOnce(context, cli, root, { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' });
+/** Asks the user, once, for consent to run the project. Returns the CLI invocation, or undefined if they decline or cancel. */
+export function confirmRun(
+  context: ExtensionContext,
+  cli: LabCli,
+  tool: RunKind,
+  root: Uri,
+  token?: CancellationToken,
+): Promise<Invocation | undefined> {
+  const asked: ConsentQuestion = { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' };
+  return askOnce(context, cli, root, asked, token);
 }
 
 /** Verifying has its own confirmation, because it also runs the tests and the code of a commit. */
@@ -92,6 +108,7 @@ async function askOnce(
   cli: LabCli,
   root: Uri,
   asked: ConsentQuestion,
+  token?: CancellationToken,
 ): Promise<Invocation | undefined> {
   const { name, tool, question, effect, args, described, env } = asked;
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || asked.mixEnv;
@@ -114,7 +131,8 @@ async function askOnce(
   }
   try {
     const progress = { location: ProgressLocation.Window, title: 'Reading your shell’s variables' };
-    return { tool, cwd: root.fsPath, args, env, shell: await window.withProgress(progress, (_, token) => cli.environment(root, token)) };
+    const shell = await window.withProgress(progress, (_, progressToken) => cli.environment(root, token ?? progressToken));
+    return { tool, cwd: root.fsPath, args, env, shell };
   } catch (error) {
     if (!(error instanceof CancellationError)) void window.showErrorMessage((error as Error).message);
     return undefined;

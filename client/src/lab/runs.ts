@@ -1,5 +1,6 @@
 /** Orchestrates a test run: asks for consent, runs the jobs in sequence, and opens the result page. */
 import {
+  type CancellationToken,
   CancellationTokenSource,
   commands,
   type ExtensionContext,
@@ -52,7 +53,7 @@ export interface RunScheduler {
 }
 
 export function createRunScheduler({ context, cli, controller, tree, runners }: RunDependencies): RunScheduler {
-  const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
+  const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, start, true);
   /** The tail of the run queue. Runs are serialised because each needs several nodes and would slow down the others. */
   let previous: Promise<unknown> = Promise.resolve();
 
@@ -65,6 +66,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
   /** Starts a test run. Commands pass `opensPage` to show progress in the panel; the Testing view shows progress itself. */
   async function start(
     request: TestRunRequest,
+    requestToken: CancellationToken | undefined,
     { deploy: given, watcher, opensPage }: RunOptions & { opensPage?: true } = {},
   ): Promise<void> {
     const { include, exclude } = request;
@@ -81,7 +83,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     const keyOf = (job: Job) => `${runKindOf(job)} ${job.project.id}`;
     const invocations = new Map<string, Invocation>();
     for (const [key, job] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
-      const invocation = await confirmRun(context, cli, runKindOf(job), rootOf(job.project));
+      const invocation = await confirmRun(context, cli, runKindOf(job), rootOf(job.project), requestToken);
       if (!invocation) return;
       invocations.set(key, invocation);
     }
@@ -153,7 +155,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     const items = await choose();
     if (!items) return;
     if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
-    await start(new TestRunRequest(items, undefined, profile), { ...options, ...(!options?.watcher && { opensPage: true }) });
+    await start(new TestRunRequest(items, undefined, profile), undefined, { ...options, ...(!options?.watcher && { opensPage: true }) });
   };
   return { runChosen, inTurn };
 }
