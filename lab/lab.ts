@@ -92,7 +92,6 @@ export interface MixTestOptions {
   readonly afterHelper?: () => Promise<unknown>;
   /** Runs after the last test, while the VM still answers requests. */
   readonly afterTests?: (vm: Vm) => Promise<unknown>;
-  readonly onOutput?: (text: string) => void;
 }
 
 export const maxNodes = limits.drillNodes.most;
@@ -429,11 +428,10 @@ export class Lab {
     beforeStart,
     afterHelper,
     afterTests,
-    onOutput,
   }: MixTestOptions): Promise<{ status: number | null; output: string }> {
     const { project, run } = this;
     const waiting = await project.takeMix();
-    const vm = waiting ?? run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test']), onOutput });
+    const vm = waiting ?? run.startVm('mix test', mixCommand(run, project, ['netsplit.test']));
     if (waiting) waiting.call(resume, {}).catch(() => {});
     else watchUncopiedPaths(run, project.root, vm);
     const prepare = async () => {

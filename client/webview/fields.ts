@@ -15,9 +15,7 @@ interface Field {
   /** The HTML element id, unique on the page. */
   readonly id: string;
   readonly label: string;
-  /** One line below the field. */
-  readonly note?: string | undefined;
-  /** A validation error, shown instead of the note. */
+  /** A validation error, shown in one line below the field. */
   readonly error?: string | undefined;
 }
 
@@ -75,20 +73,20 @@ function labelledField(field: Field, control: TemplateResult): TemplateResult {
   </div>`;
 }
 
-function fieldNoteView({ id, note: text, error }: Field): TemplateResult {
-  return html`<p id="${id}-note" class=${error === undefined ? 'note' : 'note error'} aria-live=${error === undefined ? 'off' : 'polite'}>${error ?? text ?? ''}</p>`;
+function fieldNoteView({ id, error }: Field): TemplateResult {
+  return html`<p id="${id}-note" class=${error === undefined ? 'note' : 'note error'} aria-live=${error === undefined ? 'off' : 'polite'}>${error ?? ''}</p>`;
 }
 
 /**
  * Returns a ref callback that sets `aria-description` and `aria-invalid` on the inner control. That control is in a shadow DOM, so it
  * cannot refer to the note by id.
  */
-function ariaDescriptionRef({ note: text, error }: Field): (element?: Element) => void {
+function ariaDescriptionRef({ error }: Field): (element?: Element) => void {
   return (element) => {
     if (!element) return;
     void (element as VscodeTextfield).updateComplete.then(() => {
       const control = element.shadowRoot?.querySelector('input, [role=combobox]');
-      control?.setAttribute('aria-description', error ?? text ?? '');
+      control?.setAttribute('aria-description', error ?? '');
       control?.setAttribute('aria-invalid', String(error !== undefined));
     });
   };

@@ -245,9 +245,7 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
 
 /** A call that looks up a process by its cluster-wide name. */
 export interface Lookup {
-  readonly call: Call;
   readonly registry: string;
-  readonly name: Expr | undefined;
   /** The result for an unregistered name: `:undefined`, `nil` or `[]`. */
   readonly absent: 'undefined' | 'nil' | 'empty';
 }
@@ -259,11 +257,11 @@ export const lookupFunctions: readonly string[] = [...functionsWhere(({ absent }
 export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   const mfa = `${call.module}.${call.name}/${call.args.length}`;
   const absent = libraryFunctionOf(call)?.absent;
-  if (absent && call.module !== undefined) return { call, registry: call.module, name: call.args.at(-1), absent };
+  if (absent && call.module !== undefined) return { registry: call.module, absent };
   const [target] = call.args;
   if (mfa !== 'GenServer.whereis/1' || !target) return undefined;
   const name = clusterNameOf(file, target);
-  return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
+  return name && { registry: name.registry, absent: 'nil' };
 }
 
 const nodeCallsIn = onceFor(

@@ -10,7 +10,6 @@ export interface CountChange {
   readonly column?: undefined;
   readonly got: number;
   readonly wanted: number;
-  readonly columns: readonly string[];
 }
 
 /** A column value that differs from the expected one. */
@@ -39,9 +38,7 @@ export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Recor
           value === other[column] ? [] : [{ table, column, got: value, wanted: other[column] ?? 'NULL', row }],
         ),
     );
-    return got.length === wanted.length
-      ? values
-      : [{ table, got: got.length, wanted: wanted.length, columns: Object.keys(got[0] ?? wanted[0] ?? {}) }, ...values];
+    return got.length === wanted.length ? values : [{ table, got: got.length, wanted: wanted.length }, ...values];
   });
 }
 

@@ -37,7 +37,6 @@ export interface RowUpdate {
   readonly kind: 'dirty' | 'outside';
   /** Set if the row is written because the read found it missing or free, instead of being computed from the old row. */
   readonly isClaim?: true;
-  readonly table: Expr | undefined;
   readonly record: Expr;
   /** If `read` or `write` calls a helper, the Mnesia calls inside that helper. */
   readonly helped: readonly Call[];
@@ -95,7 +94,6 @@ export const updateOf = (read: RowRead, write: RowWrite): RowUpdate => ({
   write: write.call,
   record: write.record,
   kind: write.transaction ? 'outside' : 'dirty',
-  table: read.table,
   helped: [read, write].flatMap(({ call, operation }) => (call === operation ? [] : operation)),
 });
 
