@@ -1,6 +1,7 @@
 /** Implements `FileSystem` for the local disk. */
 
 import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { tryOrUndefined } from '../core/text/attempt';
 import { decodeText, type Encoding, encodeText } from '../core/text/encoding';
 import {
   type Entry,
@@ -39,13 +40,11 @@ export const disk: Disk = {
     return 'kind' in bytes ? bytes : decode(bytes);
   },
   stat(place) {
-    try {
+    return tryOrUndefined(() => {
       const found = statSync(place, { throwIfNoEntry: false });
       // Only the native `realpath` returns the letter case stored on disk, which is the one that git reports.
       return found && { kind: kindOf(found), real: withForwardSlashes(realpathSync.native(place)) };
-    } catch {
-      return undefined;
-    }
+    });
   },
 };
 

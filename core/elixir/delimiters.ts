@@ -4,7 +4,7 @@
  */
 
 import { getOrCreate } from '../text/collections';
-import type { ReadProblem } from '../text/problem';
+import { type ReadProblem, syntaxError } from '../text/problem';
 
 export interface DelimiterScanResult {
   readonly problem?: ReadProblem;
@@ -45,7 +45,6 @@ interface DelimiterScan {
   multiline: OpenDelimiter | undefined;
 }
 
-const syntaxError = (at: number, what: string): ReadProblem => ({ kind: 'syntax', at, cause: `syntax error: ${what}` });
 const unclosedError = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
 
 export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterScanResult {

@@ -6,6 +6,7 @@ import { OutOfSteps, withBudget } from '../elixir/step-budget';
 import { withCap } from '../incremental/caps';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
+import { getOrCreate } from '../text/collections';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
 import { type CheckOptions, checkerOf } from './behind-wrappers';
@@ -114,8 +115,7 @@ export function lintProject(project: ProjectFacts, rules: readonly Rule[]): Proj
     const { found, failure } = collectWithinBudget(rule, () => rule.checkProject?.(project) ?? []);
     if (failure) failures.push(failure);
     for (const { path, ...finding } of found) {
-      const ofFile = findings.get(path) ?? new Map<Rule, Finding[]>();
-      findings.set(path, ofFile);
+      const ofFile = getOrCreate(findings, path, () => new Map());
       addToGroup(ofFile, rule, finding);
     }
   }

@@ -1,5 +1,6 @@
 /** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
 
+import { groupBy } from '../text/collections';
 import { tableOfSides } from '../text/sides';
 import { escapeXml } from '../text/svg';
 import { countWithNoun, formatSeconds } from '../text/words';
@@ -110,11 +111,7 @@ function featuredScenario(scenarios: readonly Scenario[]): Scenario | undefined 
 }
 
 /** Groups failures from the same run, which share one timeline. */
-function groupByScene(failures: readonly Failure[]): readonly (readonly Failure[])[] {
-  const groups = new Map<number | Failure, readonly Failure[]>();
-  for (const failure of failures) groups.set(failure.scene ?? failure, [...(groups.get(failure.scene ?? failure) ?? []), failure]);
-  return [...groups.values()];
-}
+const groupByScene = (failures: readonly Failure[]) => [...groupBy(failures, (failure) => failure.scene ?? failure).values()];
 
 function failuresView({ scenes }: Picture, failures: readonly Failure[], index: number, host: PageHost): string {
   const scene = scenes[failures[0]?.scene ?? -1];

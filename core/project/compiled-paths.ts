@@ -10,8 +10,7 @@ import { directoryOf, normalisePath } from '../text/paths';
 import type { Place } from '../text/positions';
 import { type BranchTest, isEnvironment, testOfCondition, testsOfClauses, testToReachChild } from './branch-tests';
 import { passesInEnvironment } from './environment';
-import type { App } from './project';
-import { appAt } from './project';
+import { type App, appAt } from './project';
 
 /** Returns the `mix.exs` option that excludes the file from the production build, or undefined if none does. */
 export function findProductionExclusion(code: Code, apps: readonly App[], path: string): Place | undefined {

@@ -3,8 +3,7 @@
 import { branchEndsOf, clausesCalledBy, directDefinitionsOf, reachedFrom } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { alternativesOf, type Entry, entriesOf, lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
-import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
-import { firstFound, groupBy } from '../elixir/facts';
+import { type FileFacts, type FunctionDef, firstFound, groupBy, type ModuleDef } from '../elixir/facts';
 import { type Call, children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
 import type { Range } from '../text/positions';
 import { environmentNames, environmentsAt, everyEnvironment } from './environment';

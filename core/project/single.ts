@@ -1,8 +1,7 @@
 /** Detects children that a singleton library runs on one node of the cluster. */
 
 import { singletonStarters } from '../analysis/processes/instances';
-import type { Place } from '../text/positions';
-import { contains } from '../text/positions';
+import { contains, type Place } from '../text/positions';
 import type { ProjectFacts } from './project';
 
 /** Whether the child spec is nested in a singleton wrapper, such as `{Highlander, child}`. */

@@ -2,6 +2,7 @@
 
 import { isProductionDependency } from '../project/environment';
 import type { ProjectFacts } from '../project/project';
+import { getOrCreate } from '../text/collections';
 import { lineStarts, type Place, positionAt } from '../text/positions';
 
 export interface AnalysedProject {
@@ -16,8 +17,7 @@ export interface AnalysedProject {
 export function createLineLocator(textOf: (path: string) => string | undefined, folder = ''): AnalysedProject['spotOf'] {
   const starts = new Map<string, readonly number[]>();
   return ({ path, range }) => {
-    let known = starts.get(path);
-    if (!known) starts.set(path, (known = lineStarts(textOf(path) ?? '')));
+    const known = getOrCreate(starts, path, () => lineStarts(textOf(path) ?? ''));
     return { path: folder === '' ? path : `${folder}/${path}`, line: positionAt(known, range.start).line };
   };
 }

@@ -1,4 +1,6 @@
 /** Words and counts the reasons why race scenarios have no verdict. */
+
+import { groupBy } from './collections';
 import { joinWithAnd } from './words';
 
 interface Undecided {
@@ -17,14 +19,10 @@ export const firstLineOf = (reason: string): string => reason.split('\n')[0] ?? 
 
 /** Counts the scenarios' reasons by their first line, the commonest first. A reason that several calls share names none of them. */
 export function sharedReasons(results: readonly Undecided[]): readonly { reason: string; count: number }[] {
-  const groups = new Map<string, string[]>();
-  for (const reason of results.flatMap((result) => result.reason ?? [])) {
-    const key = withoutCallName(firstLineOf(reason));
-    if (!groups.get(key)?.push(reason)) groups.set(key, [reason]);
-  }
-  return [...groups.values()]
+  const reasons = results.flatMap((result) => result.reason ?? []);
+  return [...groupBy(reasons, (reason) => withoutCallName(firstLineOf(reason))).values()]
     .map((group) => {
-      const [first = ''] = group;
+      const [first] = group;
       return { reason: new Set(group.map(firstLineOf)).size > 1 ? withoutCallName(first) : first, count: group.length };
     })
     .sort((x, y) => y.count - x.count);

@@ -3,6 +3,11 @@
 /** Pixels, or a percentage. */
 type Coordinate = number | string;
 
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
 /** `title` is the tooltip. */
 export function group(title: string, content: readonly string[]): string {
   return `<g><title>${escapeXml(title)}</title>${content.join('')}</g>`;

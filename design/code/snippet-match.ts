@@ -2,6 +2,8 @@
  * Finds the snippets that a document contains, and the names in their tab stops. The editor reports neither, so this compares lines. A
  * line weighs less the more snippets have it, and part of a snippet may have been edited.
  */
+
+import { countsOf, getOrCreate } from '../../core/text/collections';
 import { withSampleNames } from './snippet-names';
 import type { Snippet } from './snippets';
 import { maskLiterals, moduleAt } from './source';
@@ -72,8 +74,7 @@ const weighed = new WeakMap<readonly Snippet[], ReadonlyMap<Snippet, readonly We
 function weigh(snippets: readonly Snippet[]): ReadonlyMap<Snippet, readonly WeightedLine[]> {
   const keyOf = ({ literals }: Line) => literals.join('');
   const all = snippets.map((snippet) => ({ snippet, lines: linesOf(snippet) }));
-  const counts = new Map<string, number>();
-  for (const { lines } of all) for (const key of new Set(lines.map(keyOf))) counts.set(key, (counts.get(key) ?? 0) + 1);
+  const counts = countsOf(all.flatMap(({ lines }) => [...new Set(lines.map(keyOf))]));
   return new Map(
     all.map(({ snippet, lines }) => {
       let isInDoc = false;
@@ -161,8 +162,7 @@ function anchorOf(lines: readonly WeightedLine[], document: UnclaimedLines): { r
 
 /** Returns the snippets in `text` that pass `accepts`, from top to bottom. A snippet that is part of another is not listed. */
 export function snippetsIn(snippets: readonly Snippet[], text: string, accepts: (snippet: Snippet) => boolean): readonly SnippetMatch[] {
-  const all = weighed.get(snippets) ?? weigh(snippets);
-  weighed.set(snippets, all);
+  const all = getOrCreate(weighed, snippets, () => weigh(snippets));
   const texts = text.split('\n');
   const document = new UnclaimedLines(texts);
   const matches: SnippetMatch[] = [];

@@ -1,5 +1,5 @@
 /** Draws a run as SVG: the cluster at one instant, and a timeline. Colour is never the only cue: a shape or label repeats it. */
-import { clockFace, escapeXml, group, roundToTenth, text, widthOf } from '../../core/text/svg';
+import { clockFace, escapeXml, group, type Point, roundToTenth, text, widthOf } from '../../core/text/svg';
 import { formatSeconds } from '../../core/text/words';
 import { describeAnswer, describeClock, describeRequest } from './describe';
 import { describeCuts, isBlocked, isCut } from './links';
@@ -10,11 +10,6 @@ import type { Frame, NodeName, NodeView, Operation, Scenario, Trace } from './ty
 const clusterWidth = 560;
 const clusterHeight = 350;
 const nodeRingRadius = 100;
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
 
 /** The nodes in a circle, with their roles, their copies, and the links that are cut. */
 export function clusterSvg(scenario: Scenario, frame: Frame): string {

@@ -1,5 +1,6 @@
 /** Finds known lines in a stream of text, in linear time and bounded memory. */
 
+import { addToGroup, getOrCreate, groupBy } from '../../core/text/collections';
 import { mask } from '../../core/text/mask';
 import { createActivity } from './activity';
 import { cleanLine } from './clean';
@@ -54,7 +55,7 @@ function anyOf(sequences: readonly (readonly string[])[]): string {
   const rests = new Map<string, string[][]>();
   for (const [first, ...rest] of sequences) {
     if (first === undefined) return '';
-    if (!rests.get(first)?.push(rest)) rests.set(first, [rest]);
+    addToGroup(rests, first, rest);
   }
   const branches = [...rests].map(([first, rest]) => first + anyOf(rest)).join('|');
   return rests.size > 1 ? `(?:${branches})` : branches;
@@ -63,9 +64,7 @@ function anyOf(sequences: readonly (readonly string[])[]): string {
 function patternsOf(known: readonly LogLine[]): Patterns {
   const forms = known.flatMap((line) => line.forms.map((form) => ({ line, template: compileTemplate(form) })));
   const starts = new RegExp(anyOf(forms.map(({ template }) => template.start)), 'g');
-  const byFirstChar = new Map<string, typeof forms>();
-  for (const form of forms) byFirstChar.set(form.template.firstChar, [...(byFirstChar.get(form.template.firstChar) ?? []), form]);
-  return { starts, byFirstChar };
+  return { starts, byFirstChar: groupBy(forms, ({ template }) => template.firstChar) };
 }
 
 function hasPaused({ time, lastTime, count }: LogMatch, now: number | undefined): boolean {
@@ -74,9 +73,7 @@ function hasPaused({ time, lastTime, count }: LogMatch, now: number | undefined)
 }
 
 export function createScanner(known: readonly LogLine[]): Scanner {
-  const patterns = patternCache.get(known) ?? patternsOf(known);
-  patternCache.set(known, patterns);
-  const { starts, byFirstChar } = patterns;
+  const { starts, byFirstChar } = getOrCreate(patternCache, known, () => patternsOf(known));
 
   const sightings = new Map(known.map((line) => [line, new Map<string, MutableLogMatch>()]));
   /** The end offset in `rows` of each pattern's last match, so that two forms of one line do not count the same text. */
@@ -195,8 +192,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     finish() {
       flush();
       const lists = new Map([...sightings].map(([line, seen]) => [line, [...seen.values()]]));
-      const bySource = new Map<string, LogMatch[]>();
-      for (const seen of [...lists.values()].flat()) if (!bySource.get(seen.source)?.push(seen)) bySource.set(seen.source, [seen]);
+      const bySource = groupBy([...lists.values()].flat(), ({ source }) => source);
       return { all: (line) => lists.get(line) ?? [], bySource, pauseAt: activity.pauseAt, isTruncated, hasLogs, ...counts };
     },
   };

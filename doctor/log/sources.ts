@@ -1,6 +1,8 @@
 /** Infers which node wrote each part of the input. Few lines name their writer, but no node logs itself as a peer. */
+
+import { getOrCreate } from '../../core/text/collections';
 import { peerOf } from './context';
-import type { Log } from './log-line';
+import type { Log, LogMatch } from './log-line';
 import { hostOf, isShell } from './node-names';
 
 interface NodeNamesInSource {
@@ -13,13 +15,8 @@ const cache = new WeakMap<Log['bySource'], ReadonlyMap<string, NodeNamesInSource
 function namesBySource({ bySource }: Log): ReadonlyMap<string, NodeNamesInSource> {
   const nodes = (names: readonly (string | undefined)[]) =>
     new Set(names.flatMap((name) => (name && hostOf(name) && !isShell(name) ? name : [])));
-  const names =
-    cache.get(bySource) ??
-    new Map(
-      [...bySource].map(([source, all]) => [source, { own: nodes(all.map(({ values }) => values.self)), peers: nodes(all.map(peerOf)) }]),
-    );
-  cache.set(bySource, names);
-  return names;
+  const namesIn = (all: readonly LogMatch[]) => ({ own: nodes(all.map(({ values }) => values.self)), peers: nodes(all.map(peerOf)) });
+  return getOrCreate(cache, bySource, () => new Map([...bySource].map(([source, all]) => [source, namesIn(all)])));
 }
 
 /** Whether `source` can be the log of `node`. */

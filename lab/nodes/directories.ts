@@ -63,14 +63,12 @@ export function createRunDirectory(parent: string): string {
 
 /** Hashes the boot id and the start time of a process, to detect pid reuse. Returns `undefined` outside Linux or if the process is gone. */
 function processStartToken(pid: number): string | undefined {
-  try {
+  return tryOrUndefined(() => {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // Split only after the parenthesized program name, which may contain spaces.
     const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return state === 'Z' ? 'exited' : digest(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'), fields[18] ?? '');
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** On Linux, a zombie counts as exited: a container may have no process that reaps it. */

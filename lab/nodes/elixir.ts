@@ -1,6 +1,7 @@
 /** Detects the Elixir and Erlang/OTP installation that the user's project runs on. */
 import { accessSync, constants, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { excerpt, LabError } from '../error';
 import type { Environment } from './child';
 import { digest } from './directories';
@@ -87,12 +88,10 @@ function installationFingerprint(found: Elixir): string {
 }
 
 function readCachedElixir(file: string): Elixir | undefined {
-  try {
+  return tryOrUndefined(() => {
     const { stamp, found }: { stamp: string; found: Elixir } = JSON.parse(readFileSync(file, 'utf8'));
     return stamp === installationFingerprint(found) ? found : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 function cacheElixir(file: string, found: Elixir): void {

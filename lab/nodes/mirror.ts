@@ -4,6 +4,7 @@
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { isWithin } from '../../host/paths';
 import { copyEntries } from './copy';
 import { digest, entriesOf, remove } from './directories';
@@ -189,14 +190,12 @@ export class Mirror {
 
   /** Returns `undefined` if the state file, or the build that it describes, is missing or damaged. */
   #readState(): MirrorState | undefined {
-    try {
+    return tryOrUndefined(() => {
       const state: MirrorState = JSON.parse(readFileSync(path.join(this.options.home, 'state.json'), 'utf8'));
       const isWhole =
         (state.modules ?? this.#modules()) === this.#modules() && state.products.every((file) => existsSync(this.tree + file));
       return isWhole && state.sources.paths && state.stamps && state.seen ? state : undefined;
-    } catch {
-      return undefined;
-    }
+    });
   }
 
   #writeState(): void {

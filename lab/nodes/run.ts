@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
 import { Vm } from './vm';
@@ -49,12 +50,8 @@ export class Run {
   }
 
   #createShortDirectory(): string {
-    try {
-      // Keep the `/tmp` prefix: on macOS the resolved path is longer.
-      return path.join('/tmp', path.basename(createRunDirectory('/tmp')));
-    } catch {
-      return this.directory;
-    }
+    // Keep the `/tmp` prefix: on macOS the resolved path is longer.
+    return tryOrUndefined(() => path.join('/tmp', path.basename(createRunDirectory('/tmp')))) ?? this.directory;
   }
 
   /** Stops every process of the run. Pending and future requests are rejected with `reason`. */

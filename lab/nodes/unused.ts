@@ -1,6 +1,7 @@
 /** Evicts unused builds from the lab's cache. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { entriesOf, remove, tryLock } from './directories';
 
 /** How long an unused build or compiled agent stays in the cache. */
@@ -10,11 +11,8 @@ export const unusedLifetimeMs = 30 * 24 * 3600 * 1000;
 export function removeUnusedBuilds(builds: string, wanted: string): void {
   for (const name of entriesOf(builds)) {
     const home = path.join(builds, name);
-    try {
-      if (home !== wanted && isUnused(home) && tryLock(path.join(home, 'lock'))) remove(home);
-    } catch {
-      // Another run may be creating or removing this build.
-    }
+    // Another run may be creating or removing this build.
+    if (home !== wanted) tryOrUndefined(() => isUnused(home) && tryLock(path.join(home, 'lock')) && remove(home));
   }
 }
 

@@ -1,6 +1,7 @@
 /** An Erlang VM with the agent in it, and its control channel. The VM halts when the channel closes. */
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { excerpt, LabError } from '../error';
 import { isAgentCrash } from './agent-crash';
 import { type Child, type Command, startChild } from './child';
@@ -68,12 +69,12 @@ export class Vm {
     readonly title: string,
     command: Command,
   ) {
-    const { trees = [], onOutput } = command;
+    const { trees = [] } = command;
     const without = (prefixes: readonly string[]) => (text: string) =>
       prefixes.reduce((rest, tree) => rest.replaceAll(`${tree}/`, '/'), text);
     const inJson = without(trees.map((tree) => JSON.stringify(tree).slice(1, -1)));
     this.#withRealPaths = without(trees);
-    this.#child = startChild({ ...command, onOutput: onOutput && ((text) => onOutput(this.#withRealPaths(text))) });
+    this.#child = startChild(command);
     this.#requests = this.#child.process.stdio[3] as Writable;
     createInterface({ input: this.#child.process.stdio[4] as Readable })
       .on('line', (line) => this.#receive(inJson(line)))
@@ -140,13 +141,9 @@ export class Vm {
   }
 
   #receive(line: string): void {
-    let message: Message;
-    try {
-      message = JSON.parse(line);
-    } catch {
-      // The VM died in the middle of a line, which `exited` reports.
-      return;
-    }
+    const message = tryOrUndefined((): Message => JSON.parse(line));
+    // The VM died in the middle of a line, which `exited` reports.
+    if (message === undefined) return;
     if ('event' in message) for (const listener of this.#listeners.get(message.event) ?? []) listener(message.data as never);
     else if ('error' in message) this.#pending.get(message.id)?.reject(agentErrorOf(message.error, message.trace));
     else this.#pending.get(message.id)?.resolve(message.ok as never);

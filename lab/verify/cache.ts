@@ -1,6 +1,7 @@
 /** Keeps the results of a commit between runs. */
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import type { Environment } from '../nodes/child';
 import { digest, entriesOf, remove } from '../nodes/directories';
 import type { Project } from '../nodes/project';
@@ -32,12 +33,10 @@ export class ResultCache {
   /** Undefined if the entry is missing, expired or damaged. */
   read<Result>(key: string): Result | undefined {
     const file = path.join(this.directory, key);
-    try {
+    return tryOrUndefined(() => {
       const [checksum, text = ''] = readFileSync(file, 'utf8').split('\n');
       return checksum === digest(text) && !isExpired(file) ? JSON.parse(text) : undefined;
-    } catch {
-      return undefined;
-    }
+    });
   }
 
   write(key: string, result: unknown): void {

@@ -1,6 +1,7 @@
 /** The files that decide what a version does, and whether they stay the same while it runs. */
 import { accessSync, constants, type Stats, statSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../core/text/attempt';
 import { contentKey } from './cache';
 
 const isBuildInput = (name: string): boolean =>
@@ -65,12 +66,10 @@ export class SourceWatch {
   /** Undefined unless it is a readable file. */
   #statsOf(name: string): Stats | undefined {
     const file = path.resolve(this.root, name);
-    try {
+    return tryOrUndefined(() => {
       accessSync(file, constants.R_OK);
       const stats = statSync(file);
       return stats.isFile() ? stats : undefined;
-    } catch {
-      return undefined;
-    }
+    });
   }
 }

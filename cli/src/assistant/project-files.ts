@@ -38,13 +38,11 @@ const generatedFolders = ['_build', 'deps', 'node_modules'];
 
 function filesKnownToGit(directory: string): readonly string[] | undefined {
   const excluded = generatedFolders.map((name) => `--exclude=${name}`);
-  try {
-    const names = gitRecords(directory, '`wait`', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...excluded, ':/']);
-    return names?.map((name) => path.resolve(directory, name));
-  } catch {
-    // Races and drills also run where git is not installed.
-    return undefined;
-  }
+  // Races and drills also run where git is not installed.
+  const names = tryOrUndefined(() =>
+    gitRecords(directory, '`wait`', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...excluded, ':/']),
+  );
+  return names?.map((name) => path.resolve(directory, name));
 }
 
 /** Leaves out hidden entries, builds and dependencies, and follows no link. */

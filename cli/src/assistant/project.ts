@@ -1,6 +1,7 @@
 /** Opens the workspace of the MCP tools, with file reads restricted to the git repository, or to `cwd` outside a repository. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import type { UnreadableEntry } from '../../../core/workspace/files';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
@@ -17,14 +18,8 @@ export interface Project extends RunWorkspace {
 
 export async function openProject(cwd: string, past?: CommitSnapshot): Promise<Project> {
   const root = realpathSync.native(selfAndAncestors(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
-  const holds = (file: string): boolean => {
-    try {
-      return isWithin(root, realpathSync.native(file));
-    } catch {
-      // A missing file has no real path, so check the path as given.
-      return isWithin(root, file);
-    }
-  };
+  // A missing file has no real path, so check the path as given.
+  const holds = (file: string): boolean => isWithin(root, tryOrUndefined(() => realpathSync.native(file)) ?? file);
   const disk = createCachingDisk();
   const own = {
     ...disk,

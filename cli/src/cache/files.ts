@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { digestLength, digestOf } from '../../../host/cache/digest';
 import type { StoredCache } from '../../../host/cache/stored';
 import { readRegularFile } from '../../../host/disk';
@@ -32,14 +33,12 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
   return {
     read(key) {
       used.add(digestOf(key));
-      try {
+      return tryOrUndefined(() => {
         const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', digestOf(key)), digestLength + maxCacheFileBytes);
         if ('kind' in bytes) return undefined;
         const content = bytes.subarray(digestLength);
         return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content) : undefined;
-      } catch {
-        return undefined;
-      }
+      });
     },
     write(key, stored) {
       try {
@@ -57,11 +56,8 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
       }
     },
     evict() {
-      try {
-        if (written !== undefined) removeOldest(written, new RegExp(`^[0-9a-f]{${digestLength}}$`), used);
-      } catch {
-        // A concurrent run may be removing the same files.
-      }
+      // A concurrent run may be removing the same files.
+      tryOrUndefined(() => written !== undefined && removeOldest(written, new RegExp(`^[0-9a-f]{${digestLength}}$`), used));
     },
   };
 }

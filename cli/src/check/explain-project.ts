@@ -3,8 +3,7 @@ import path from 'node:path';
 import { clusterEvidenceOf, clusterSignDescriptions } from '../../../core/project/evidence';
 import type { ProjectFacts } from '../../../core/project/project';
 import { rules } from '../../../core/rules/index';
-import type { Place } from '../../../core/text/positions';
-import { lineStarts, positionAt } from '../../../core/text/positions';
+import { lineStarts, type Place, positionAt } from '../../../core/text/positions';
 import type { Disk } from '../../../host/disk';
 import { relativePath } from '../files/shown-paths';
 

@@ -1,6 +1,6 @@
 /** JUnit's XML: a suite for each file with findings, a failed case for each of its rules. */
-import { groupBy } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
+import { groupBy } from '../../../core/text/collections';
 import { findingsOf, type Report, regionOf } from '../output/report';
 
 export function formatJunit(report: Report): string {
@@ -40,8 +40,7 @@ function verdictSuite({ conclusion, notes }: Report): readonly ReturnType<typeof
 }
 
 function suiteOf(report: Report, path: string, findings: readonly LintFinding[]): { readonly xml: string; readonly cases: number } {
-  const byRule = new Map<string, LintFinding[]>();
-  for (const finding of findings) byRule.set(finding.rule.id, [...(byRule.get(finding.rule.id) ?? []), finding]);
+  const byRule = groupBy(findings, ({ rule }) => rule.id);
   const cases = [...byRule].map(([id, own]) => caseOf(report, path, id, own));
   const name = escapeXml(path);
   return {

@@ -7,6 +7,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import type { DesignKind, Severity } from '../../../core/lint/rule';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
 import { appAt } from '../../../core/project/project';
+import { getOrCreate, groupBy } from '../../../core/text/collections';
 import type { Range } from '../../../core/text/positions';
 import { designNameAt } from '../../../core/workspace/design';
 import { withForwardSlashes } from '../../../host/disk';
@@ -16,10 +17,10 @@ import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { byPath } from '../lint/collect-results';
 import { targetOf } from '../lint/find-targets';
 import type { RunWorkspace } from '../lint/open-workspace';
-import type { Findings } from '../output/report';
 import {
   type Document,
   documentOf,
+  type Findings,
   findingsOf,
   lineRange,
   type Report,
@@ -110,7 +111,11 @@ export async function findingsFrom(
   }
 
   const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: SuppressedFinding[] }>();
-  for (const group of groupByRuleAndLine(occurrences, (occurrence) => directives.get(occurrence) !== undefined)) {
+  const byRuleAndLine = groupBy(occurrences, (occurrence) => {
+    const { rule, place } = occurrence.failure;
+    return [rule, place.path, place.line, directives.get(occurrence) !== undefined].join('\0');
+  });
+  for (const group of byRuleAndLine.values()) {
     const [{ failure, related: steps, designKind }] = group;
     const { place, message } = failure;
     const rule = labRule(failure.rule);
@@ -135,26 +140,12 @@ export async function findingsFrom(
       ...(designKind && { designKind, designSubject: await subjectAt(place) }),
     };
     const directive = directives.get(group[0]);
-    const file = files.get(place.path) ?? { path: shown(place.path), findings: [], suppressed: [] };
-    files.set(place.path, file);
+    const file = getOrCreate(files, place.path, () => ({ path: shown(place.path), findings: [], suppressed: [] }));
     if (directive) file.suppressed.push({ ...finding, ...(directive.reason !== undefined && { reason: directive.reason }) });
     else file.findings.push(finding);
   }
   for (const { findings } of files.values()) findings.sort((a, b) => a.range.start - b.range.start || a.rule.id.localeCompare(b.rule.id));
   return { results: [...files.values()].sort(byPath), documents };
-}
-
-function groupByRuleAndLine(
-  occurrences: readonly Occurrence[],
-  isSuppressed: (occurrence: Occurrence) => boolean,
-): Iterable<readonly [Occurrence, ...Occurrence[]]> {
-  const groups = new Map<string, [Occurrence, ...Occurrence[]]>();
-  for (const occurrence of occurrences) {
-    const { rule, place } = occurrence.failure;
-    const key = [rule, place.path, place.line, isSuppressed(occurrence)].join('\0');
-    if (!groups.get(key)?.push(occurrence)) groups.set(key, [occurrence]);
-  }
-  return groups.values();
 }
 
 const maxPaddedLines = 1_000_000;

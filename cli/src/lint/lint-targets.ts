@@ -8,6 +8,7 @@ import { causeOfFailure, type LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { manifestProblemOf } from '../../../core/project/problem';
+import { getOrCreate } from '../../../core/text/collections';
 import type { Encoding } from '../../../core/text/encoding';
 import { codeOf } from '../../../core/text/livebook';
 import type { ReadResult, SourceText } from '../../../core/workspace/files';
@@ -353,10 +354,7 @@ async function lintBaseCommit(
 /** Groups the targets by project root, then by file. */
 function groupTargetsByProject(targets: readonly Target[]): ReadonlyMap<string | undefined, ReadonlyMap<string, Target>> {
   const groups = new Map<string | undefined, Map<string, Target>>();
-  for (const target of targets) {
-    const group = groups.get(target.settings.root) ?? new Map<string, Target>();
-    groups.set(target.settings.root, group.set(target.file, target));
-  }
+  for (const target of targets) getOrCreate(groups, target.settings.root, () => new Map()).set(target.file, target);
   return groups;
 }
 

@@ -1,6 +1,7 @@
 /** Recognises findings that moved with their file or function, so that `--changed-since` does not report them as new. */
 import { onceFor } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
+import { groupBy } from '../../../core/text/collections';
 import { nameOf } from '../../../core/workspace/places';
 import { createFingerprints } from '../format/fingerprint';
 import { type BaseCommitSeverities, severitiesByFingerprint } from '../output/baseline';
@@ -58,8 +59,7 @@ export function baseFindingsWithMoves(then: Findings, now: Findings, changed: Ch
   const kept = new Set(present.map(({ fingerprint }) => fingerprint));
   const former = fingerprintFindings(then).filter(({ path }) => changed.has(path));
   const gone = new Set(former.filter(({ fingerprint }) => !kept.has(fingerprint)));
-  const bySubject = new Map<string, FingerprintedFinding[]>();
-  for (const one of former) bySubject.set(one.subject, [...(bySubject.get(one.subject) ?? []), one]);
+  const bySubject = groupBy(former, ({ subject }) => subject);
 
   const isDeleted = (from: FingerprintedFinding) => changed.get(from.path) === '';
   /**

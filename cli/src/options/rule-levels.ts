@@ -1,7 +1,6 @@
 /** Parses and validates the rule ids and levels on the command line. */
 
-import type { Level } from '../../../core/lint/configuration';
-import { levels } from '../../../core/lint/configuration';
+import { type Level, levels } from '../../../core/lint/configuration';
 import { retiredRule } from '../../../core/lint/retired';
 import type { Rule } from '../../../core/lint/rule';
 import { rules as checkRules } from '../../../core/rules/index';

@@ -1,4 +1,6 @@
 /** Describes, as text and JSON, how much of the application's own code `netsplit race` has checked. */
+
+import { groupBy } from '../../../core/text/collections';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import type { Coverage, WriteCoverage } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
@@ -64,8 +66,7 @@ function describeRacedFunctionCount(verb: string, functions: readonly string[], 
 }
 
 function writeCoverageLines({ total, raced, leftOut, fixtures }: WriteCoverage, shown: PathFormatter): readonly string[] {
-  const byReason = new Map<string, WriteGroup[]>();
-  for (const group of leftOut) byReason.set(describeLeftOutReason(group), [...(byReason.get(describeLeftOutReason(group)) ?? []), group]);
+  const byReason = groupBy(leftOut, describeLeftOutReason);
   const placeOf = ({ name, place, tables }: WriteGroup) => {
     const at = place && `${shown(place.path)}:${place.line}`;
     return name !== undefined && at ? `${truncateLine(name, 80)} (${at})` : (name ?? at ?? (tables.join(' and ') || 'an unknown place'));

@@ -1,6 +1,7 @@
 /** Keeps the whole text of a report that the terminal shows in part, so that reading the rest needs no second run. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { tryOrUndefined } from '../../../core/text/attempt';
 import { checksum } from '../../../core/text/checksum';
 import { removeOldest, userCacheFolder } from '../cache/user-folder';
 import { writeFile } from '../files/atomic-write';
@@ -10,12 +11,10 @@ import type { Host } from '../terminal/host';
 export function keepFullReport(text: string, env: Host['env'], extension: 'txt' | 'patch' = 'txt'): string | undefined {
   const folder = path.join(userCacheFolder(env), 'reports');
   const file = path.join(folder, `race-${checksum(text)}.${extension}`);
-  try {
+  return tryOrUndefined(() => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     writeFile(file, text, 'anything', folder, 0o600);
     removeOldest(folder, new RegExp(`^race-.*\\.${extension}$`));
     return file;
-  } catch {
-    return undefined;
-  }
+  });
 }

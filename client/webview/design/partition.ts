@@ -1,17 +1,13 @@
 /** Draws the selected design under a partition, with whether each side can read and write: as stated, or as a drill measured it. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
+import type { Point } from '../../../core/text/svg';
 import type { Answers } from '../../../design/decide/questions';
 import type { CapAnswer, Lesson } from '../../../design/decide/types';
 import { exampleSentences } from '../../../design/show/answer';
 import { toneIcon } from '../parts';
 import type { DecidedPage } from './model';
 import { measuredLayoutOf, type Operation, partitionLayoutOf, type Side } from './partition-layout';
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
 
 const width = 280;
 const height = 104;

@@ -2,9 +2,10 @@
  * Draws which nodes are connected: as a ring of nodes or groups, or as a matrix if there are too many. A text list repeats the information.
  */
 import { html, nothing, svg, type TemplateResult } from 'lit';
+import type { Point } from '../../../core/text/svg';
 import { type Connections, connectionsOf, describeView, type Link, type LinkState, type NodeGroup } from '../../../doctor/connections';
 import type { NodeView } from '../../../doctor/diagnosis';
-import { nodeRadius, type Point, pointTowards, ringOf, shortNames } from './layout';
+import { nodeRadius, pointTowards, ringOf, shortNames } from './layout';
 
 const maxRingGroups = 6;
 /** A matrix with more rows is labelled with numbers only. */

@@ -1,9 +1,5 @@
 /** Geometry and labels for the node connectivity diagram. */
-
-export interface Point {
-  readonly x: number;
-  readonly y: number;
-}
+import type { Point } from '../../../core/text/svg';
 
 export interface Ring {
   readonly width: number;

@@ -1,9 +1,5 @@
 /** Draws the cluster during a partition and after healing, as static SVG. The CSS classes are in design/figures.css. */
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
+import type { Point } from '../../../core/text/svg';
 
 /** The width of each of the three columns. */
 const width = 250;

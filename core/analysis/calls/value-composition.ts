@@ -1,8 +1,7 @@
 /** Lists the calls, modules, atoms and strings that a value is built from. The result is plain data, so it can be cached per file. */
 
 import { type FileFacts, fullNameOf, functionClauseOf, functionsIn } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { calledName } from '../../elixir/ir';
+import { calledName, type Expr } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';

@@ -7,6 +7,7 @@ import { collect, onceFor } from '../../elixir/facts';
 import { kernelFunctions } from '../../elixir/kernel';
 import { answerOf, type Memo, memoIn, withoutRecording } from '../../incremental/reads';
 import { operationPattern } from '../../libraries/operations';
+import { getOrCreate } from '../../text/collections';
 import { type MemoTable, noteEditedFileRead } from './edit-runs';
 import { defineQuestion } from './file-queries';
 import { hasUsingMacro } from './macros';
@@ -63,9 +64,7 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
   const text = source.searchText();
   const starts = [...text.matchAll(functionHeadPattern)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
-    const piece = pieces.get(name) ?? { source, name, texts: [] };
-    piece.texts.push(text.slice(index, starts[at + 1]?.index));
-    pieces.set(name, piece);
+    getOrCreate(pieces, name, () => ({ source, name, texts: [] })).texts.push(text.slice(index, starts[at + 1]?.index));
   }
   const shared = text.match(directivePattern)?.join('\n') ?? '';
   return {

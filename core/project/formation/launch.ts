@@ -6,8 +6,7 @@
 import { firstUpTo } from '../../incremental/caps';
 import { isOneOf } from '../../text/one-of';
 import { directoryOf } from '../../text/paths';
-import type { Place } from '../../text/positions';
-import { contains } from '../../text/positions';
+import { contains, type Place } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';
 import { containersIn, type OwnContainer } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';

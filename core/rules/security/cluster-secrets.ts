@@ -1,6 +1,5 @@
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
-import { descendants } from '../../elixir/ir';
+import { type Call, descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { manifestKindOf } from '../../project/manifests';

@@ -2,6 +2,8 @@
  * Checks that writes succeed on healthy nodes during a deploy, and on all nodes after recovery from a fault. Errors that also occur without
  * a fault are ignored, and a brief outage only gets a note.
  */
+
+import { groupBy } from '../../../core/text/collections';
 import { countWithNoun, formatSeconds, truncateLine } from '../../../core/text/words';
 import {
   type DrillEvent,
@@ -181,9 +183,7 @@ export function availabilityOf(history: DrillHistory): { readonly calls: number;
 
 /** Groups the writes by error, most frequent first. */
 function groupByError(writes: readonly Write[]): readonly (readonly [Write, ...Write[]])[] {
-  const groups = new Map<string, [Write, ...Write[]]>();
-  for (const write of writes) if (!groups.get(errorKey(write.answer))?.push(write)) groups.set(errorKey(write.answer), [write]);
-  return [...groups.values()].sort((a, b) => b.length - a.length);
+  return [...groupBy(writes, ({ answer }) => errorKey(answer)).values()].sort((a, b) => b.length - a.length);
 }
 
 const writingNodesOf = (writes: readonly Write[]): readonly Label[] => [...new Set(writes.map(({ node }) => node))].sort();

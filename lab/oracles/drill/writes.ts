@@ -3,7 +3,7 @@
  * may be present or absent, but never duplicated.
  */
 
-import { countsOf } from '../../../core/text/collections';
+import { addToGroup, countsOf } from '../../../core/text/collections';
 import type { Label } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 import { observations, targetOf } from './observed';
@@ -65,9 +65,7 @@ export const writesOracle: LookOracle = (moment) => {
 
   const lost = new Set(check.lost);
   const byWriter = new Map<Label, number[]>();
-  for (const { node, value } of state.writes) {
-    if (lost.has(value) && !byWriter.get(node)?.push(value)) byWriter.set(node, [value]);
-  }
+  for (const { node, value } of state.writes) if (lost.has(value)) addToGroup(byWriter, node, value);
   add('write-lost', byWriter, 'acknowledged, but no node has');
   add('write-missing', check.missing, 'missing');
   add('write-duplicated', check.duplicated, 'more than once');

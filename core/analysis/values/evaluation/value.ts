@@ -78,13 +78,8 @@ export interface Entry {
 /** The entries of a keyword list or map with atoms as keys; undefined for any other value. */
 export function entriesOf(value: Value): readonly Entry[] | undefined {
   if (value.kind !== 'list' && value.kind !== 'map') return undefined;
-  const entries: Entry[] = [];
-  for (const item of value.items) {
-    const entry = entryOf(item);
-    if (!entry) return undefined;
-    entries.push(entry);
-  }
-  return entries;
+  const entries = value.items.map(entryOf);
+  return entries.every((entry) => entry !== undefined) ? entries : undefined;
 }
 
 export function entryOf(item: Value): Entry | undefined {
@@ -196,9 +191,7 @@ export function fromTemplate(expr: Expr, template: string): Value {
 
 /** Joins the values of several branches. Lists merge into one open list, so that conditionally added items are kept. */
 export function join(expr: Expr, values: readonly Value[]): Value {
-  if (values.length === 0) return unknown(expr);
-  const options = new Set<Value>();
-  for (const value of values) for (const option of alternativesOf(value)) options.add(option);
+  const options = new Set(values.flatMap(alternativesOf));
   const [first] = options;
   if (!first) return unknown(expr);
   if (options.size === 1) return first;

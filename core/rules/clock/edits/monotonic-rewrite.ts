@@ -1,8 +1,7 @@
 /** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
 
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { containsKind, isUnderscored } from '../../../elixir/ir';
+import { type Call, containsKind, type Expr, isUnderscored } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
 import { isOneOf } from '../../../text/one-of';

@@ -17,8 +17,7 @@ import type { PlaceholderValue } from '../../../lint/edits/settings';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { DependencyList } from '../../../project/missing-packages';
-import type { ProjectFacts } from '../../../project/project';
-import { appAt } from '../../../project/project';
+import { appAt, type ProjectFacts } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import { indentationAt, type Range, type TextEdit } from '../../../text/positions';
 

@@ -12,8 +12,7 @@ import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { defaultTimeout } from '../../../lint/edits/settings';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
-import type { ProjectFacts } from '../../../project/project';
-import { appAt } from '../../../project/project';
+import { appAt, type ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
 /**

@@ -21,8 +21,7 @@ import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-import type { Message } from '../analysis/broadcasts';
-import { messagePatternCode, subscribeSearch } from '../analysis/broadcasts';
+import { type Message, messagePatternCode, subscribeSearch } from '../analysis/broadcasts';
 
 /** Returns the code before the state in the callback's return tuple: `:noreply`, plus an empty event list for a GenStage. */
 function noreplyPrefixOf(def: FunctionDef): string | undefined {

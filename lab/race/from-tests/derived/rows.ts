@@ -2,6 +2,8 @@
  * Indexes the database rows from before a recorded call: which ones its arguments refer to, their foreign keys, and how similar two rows
  * are.
  */
+
+import { addToGroup } from '../../../../core/text/collections';
 import type { Columns, Snapshot } from '../../../database/database';
 import type { PostgresSnapshot } from '../../../database/postgres/sql';
 import { idRange } from '../../../history/ids';
@@ -33,10 +35,6 @@ export const isId = (text: string | null | undefined): boolean =>
 const normalizeIdentifier = (name: string) => name.replaceAll('"', '').toLowerCase();
 
 export const tableName = (name: string): string => normalizeIdentifier(name).replace(/^public\./, '');
-
-function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  if (!lists.get(key)?.push(value)) lists.set(key, [value]);
-}
 
 export class RowIndex {
   readonly #tables = new Map<string, Row[]>();
@@ -70,13 +68,13 @@ export class RowIndex {
   }
 
   #index(row: Row): void {
-    append(this.#tables, row.table, row);
+    addToGroup(this.#tables, row.table, row);
     for (const [column, value] of row.values) {
       if (value === null || value === row.id) continue;
       if (isId(value) && (this.#byId.has(value) || column.endsWith('_id'))) {
         row.parents.set(column, value);
-        append(this.#children, value, row);
-      } else if (keyColumnPattern.test(column)) append(this.#byKey, value, { row, column });
+        addToGroup(this.#children, value, row);
+      } else if (keyColumnPattern.test(column)) addToGroup(this.#byKey, value, { row, column });
     }
   }
 
@@ -109,7 +107,8 @@ export class RowIndex {
         .flatMap((tables) => Object.entries(tables))
         .find(([name]) => tableName(name) === table) ?? [];
     const keys = new Map<string, string[]>();
-    for (const column of columns) for (const index of column?.unique ?? []) append(keys, index, normalizeIdentifier(column?.name ?? ''));
+    for (const column of columns)
+      for (const index of column?.unique ?? []) addToGroup(keys, index, normalizeIdentifier(column?.name ?? ''));
     return [...keys.values()];
   }
 
