@@ -165,6 +165,8 @@ export interface Discovery {
   readonly unset?: readonly (readonly [variable: string, option: 'query' | 'basename' | 'namespace' | 'hosts'])[];
   /** Whether the files show that it runs on this node. */
   readonly runs?: boolean;
+  /** Whether a file asks for it, or it waits for no variable. A condition in the code may still keep it from running. */
+  readonly isRequested?: boolean;
   /** Whether it is a topology, and no code starts `Cluster.Supervisor`. */
   readonly isUnstarted?: boolean;
   /** Whether the files show that its lookup returns this deployment's nodes, and that it dials the names which they have. */

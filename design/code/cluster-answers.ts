@@ -30,12 +30,12 @@ export function clusterAnswersOf(
 
 /** Phoenix generates a `DNSCluster` that does nothing without its variable. Who names the nodes by address has probably set that. */
 function isTurnedOn(
-  { runs, isUnstarted, variable = '' }: Discovery,
+  { runs, isRequested, isUnstarted, variable = '' }: Discovery,
   { name, variables }: ReleaseNode,
   mentioned: readonly string[],
 ): boolean {
   const isSet = mentioned.includes(variable) || variables.some(([one]) => one === variable);
-  return !isUnstarted && (runs === true || isSet || name?.host === 'address');
+  return !isUnstarted && (runs || isRequested || isSet || name?.host === 'address');
 }
 
 /** The wizard asks for the maximum, so the members of a store that it generated count if they are more. */

@@ -53,6 +53,36 @@ test('only a discovery that a file turns on rules Raft out, and the wizard says 
   assert.match(active, /^Decision: .* Postgres[\s\S]*“Raft with :ra” would have won, but is ruled out: .*DNSCluster/);
 });
 
+test('a topology under a condition is idle only if it waits for a variable that no file turns on', async (t) => {
+  const bySwitch = 'enabled = System.get_env("CLUSTERED", "false") == "true"';
+  for (const [definition, variable, isIdle] of [
+    [bySwitch, 'CLUSTERED = "true"', false],
+    [bySwitch, 'CLUSTERED = "false"', true],
+    [bySwitch, 'PORT = "4000"', true],
+    ['enabled = Shop.Settings.clustered?()', 'PORT = "4000"', false],
+  ] as const) {
+    const cwd = directory(t, {
+      ...withChildren('{:libcluster, "~> 3.3"}', '{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies, [])]}'),
+      'config/runtime.exs': `import Config
+
+${definition}
+
+if enabled do
+  config :libcluster,
+    topologies: [shop: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop.internal", node_basename: "shop"]]]
+end
+`,
+      'fly.toml': `app = "shop"\n\n[env]\n  ${variable}\n`,
+    });
+    const output = await printed(cwd, '--kind inventory --set nodes=5');
+    assert.deepEqual(
+      [/No file turns on/.test(output), /is ruled out: .*DNSPoll/.test(output)],
+      [isIdle, !isIdle],
+      `${variable}\n${output}`,
+    );
+  }
+});
+
 test('a design that broadcasts gets discovery only if its messages need it, and the project has none', async (t) => {
   const redis = withChildren(
     '{:phoenix_pubsub_redis, "~> 3.0"}',

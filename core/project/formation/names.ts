@@ -171,7 +171,10 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
 }
 
 /** Whether this deployment enables the discovery, or a deployment file mentions the variable that does. */
-function isDiscoveryRequested({ node: { start }, project }: CheckContext, dialer: DiscoveryDialer): boolean {
+export function isDiscoveryRequested(
+  { node: { start }, project }: Pick<CheckContext, 'node' | 'project'>,
+  dialer: DiscoveryDialer,
+): boolean {
   const { condition, topology, hosts } = dialer.site;
   if (dialer.enabled.value === false || hosts?.nodes.length === 0) return false;
   if (!condition?.variable) return isIntendedToRun(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);

@@ -27,6 +27,7 @@ import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import { withLegacyFields } from './legacy-setup';
 import type { HostKind } from './model';
+import { isDiscoveryRequested } from './names';
 import { sharedPortOf } from './network';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
@@ -200,6 +201,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       hosts: dialer.hosts,
       unset: unsetVariablesOf(project, node, dialer),
       runs: isShownToRun(project, node, dialer),
+      isRequested: isDiscoveryRequested({ node, project }, dialer),
       isUnstarted: Boolean(site.topology) && startsNoTopology(project),
       findsPeers: findsPeers(node, dialer),
       basename: plainValue(basename),
