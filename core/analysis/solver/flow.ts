@@ -15,14 +15,14 @@
  * and `from` must return plain data, because each file's segment of a trace is cached separately.
  */
 
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { noteDepth } from '../../incremental/caps';
 import type { Place } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code, Find } from '../summaries/project-code';
-import { type FilePort, type Flow, type Frame, type TraceEnd, traceBack, type Visit, valuesPassedIntoPort } from '../values/flow/backward';
+import { type FilePort, type Flow, type Frame, type TraceEnd, traceBack, valuesPassedIntoPort } from '../values/flow/backward';
 import { type Selectors, type ValuePart, withPath } from '../values/flow/parts';
 
 export interface FlowSource<Found> {
@@ -32,8 +32,6 @@ export interface FlowSource<Found> {
   readonly expr: Expr | undefined;
   /** The last expression before the trace first leaves the starting file, or the source if it never does. */
   readonly exit: Expr;
-  /** One place in each function on the way, from the use to the source. */
-  readonly path: readonly Place[];
 }
 
 export interface FlowResult<Found> {
@@ -58,21 +56,15 @@ export interface ProjectFlow<Found> {
 type TraceQuery = readonly [FilePort | CallerArgumentQuery | { readonly kind: 'expression'; readonly id: number }, Selectors];
 type CallerArgumentQuery = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 
-interface ReachedExpr {
-  readonly id: number;
-  readonly path: readonly Place[];
-}
-
 /** The part of a trace that lies in one file. */
 interface FileSegment<Found> {
   readonly file: string;
-  readonly sources: readonly (ReachedExpr & { readonly found: Found })[];
-  readonly ends: readonly (ReachedExpr & Omit<TraceEnd, 'at'> & { readonly frames: readonly Frame[] })[];
+  readonly sources: readonly { readonly id: number; readonly found: Found; readonly at: Place }[];
+  readonly ends: readonly (Omit<TraceEnd, 'at'> & { readonly id: number; readonly frames: readonly Frame[] })[];
 }
 
 interface PendingSegment<Found> {
   readonly leg: FileSegment<Found>;
-  readonly before: readonly Place[];
   readonly exit: Expr | undefined;
   /** The calls in other files that were entered, innermost last. */
   readonly callers: readonly { readonly file: string; readonly call: number; readonly frames: readonly Frame[] }[];
@@ -149,7 +141,7 @@ class CrossFileSearch<Found> {
   }
 
   run(first: readonly FileSegment<Found>[]) {
-    for (const leg of first) this.queue.push({ leg, before: [], exit: undefined, callers: [] });
+    for (const leg of first) this.queue.push({ leg, exit: undefined, callers: [] });
     for (const pending of this.queue) {
       this.recordSources(pending);
       for (const end of pending.leg.ends) this.followEnd(pending, end);
@@ -162,17 +154,16 @@ class CrossFileSearch<Found> {
     return [...this.ends].some((kind) => kind !== 'literal' && kind !== 'barrier') ? 'unknown' : 'no';
   }
 
-  private exprInStartingFile(leg: FileSegment<Found>, { id }: ReachedExpr): Expr | undefined {
+  private exprInStartingFile(leg: FileSegment<Found>, id: number): Expr | undefined {
     const { file } = this.scope;
     return leg.file === file?.path ? file.byId[id] : undefined;
   }
 
-  private recordSources({ leg, before, exit }: PendingSegment<Found>): void {
-    for (const source of leg.sources) {
-      const expr = this.exprInStartingFile(leg, source);
-      const key = `${leg.file} ${source.id} ${this.scope.flow.keyOf?.(source.found)}`;
-      const path = [...before, ...source.path];
-      if (!this.sources.has(key)) this.sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
+  private recordSources({ leg, exit }: PendingSegment<Found>): void {
+    for (const { id, found, at } of leg.sources) {
+      const expr = this.exprInStartingFile(leg, id);
+      const key = `${leg.file} ${id} ${this.scope.flow.keyOf?.(found)}`;
+      if (!this.sources.has(key)) this.sources.set(key, { found, at, expr, exit: exit ?? expr });
     }
   }
 
@@ -194,7 +185,7 @@ class CrossFileSearch<Found> {
 
   /** Queues the segments on the other side of the port, once per query and call stack. */
   private crossPort(code: Code, pending: PendingSegment<Found>, end: SegmentEnd, port: FilePort, path: Selectors): void {
-    const { leg, before, exit } = pending;
+    const { leg, exit } = pending;
     const caller = port.kind === 'caller' ? pending.callers.at(-1) : undefined;
     const callers = callStackAfterPort(port, pending, end);
     const resumed = caller &&
@@ -205,8 +196,7 @@ class CrossFileSearch<Found> {
     this.asked.add(key);
     const legs = this.segmentsFor(code, question, port, leg.file, caller);
     if (legs.length === 0 && !end.isSupplied) this.ends.add(end.kind);
-    for (const next of legs)
-      this.queue.push({ leg: next, before: [...before, ...end.path], exit: exit ?? this.exprInStartingFile(leg, end), callers });
+    for (const next of legs) this.queue.push({ leg: next, exit: exit ?? this.exprInStartingFile(leg, end.id), callers });
   }
 
   private segmentsFor(
@@ -261,18 +251,13 @@ function traceSegment<Found>(
   const { sources, ends } = traceBack(file, flow, parts, frames);
   return {
     file: file.path,
-    sources: sources.map(({ found, at }) => ({ found, id: at.e.id, path: placesAlongTrace(file, at) })),
-    ends: ends.map(({ at, ...end }) => ({ ...end, id: at.e.id, frames: at.frames, path: end.port ? placesAlongTrace(file, at) : [] })),
+    sources: sources.map(({ found, at: { e } }) => ({
+      found,
+      id: e.id,
+      at: { path: file.path, range: { start: e.range.start, end: e.range.end } },
+    })),
+    ends: ends.map(({ at, ...end }) => ({ ...end, id: at.e.id, frames: at.frames })),
   };
-}
-
-/** Returns the last expression that the trace visits in each function. */
-function placesAlongTrace(file: FileFacts, last: Visit): readonly Place[] {
-  const kept = [last.e];
-  for (let at = last.previous; at; at = at.previous) {
-    if (functionClauseOf(file, at.e) !== functionClauseOf(file, kept[0] as Expr)) kept.unshift(at.e);
-  }
-  return kept.map(({ range: { start, end } }) => ({ path: file.path, range: { start, end } }));
 }
 
 /** Runs `find` on the files that may pass a value into the port. */

@@ -79,9 +79,9 @@ test('only a flow with `isComputed` traces through operators and unknown functio
   assert.deepEqual([traceSink(code).verdict, traceSink(code, computed).verdict], ['unknown', 'yes']);
 });
 
-test("a trace's path leads from the use to the source, across files", () => {
+test('a source in another file has a place, but no expression', () => {
   const [source] = traceSink(child('peers')).sources;
-  assert.deepEqual([...new Set(source?.path.map(({ path }) => path))], ['lib/a.ex', 'lib/b.ex', 'lib/c.ex']);
+  assert.equal(source?.at.path, 'lib/c.ex');
   assert.equal(source?.expr, undefined);
 });
 
