@@ -7,6 +7,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { chunksOf } from '../lab/nodes/beam';
 import { root } from './root';
+import { stop } from './stop';
 
 const exportsTsvPath = path.join(root, 'core/libraries/exports.tsv');
 const header = 'library\tversion\tmodule\tfunction\tarity';
@@ -85,9 +86,4 @@ function atomsOf(chunk: Buffer): string[] {
     at += length;
     return chunk.toString('utf8', at - length, at);
   });
-}
-
-function stop(message: string): never {
-  console.error(message);
-  process.exit(1);
 }

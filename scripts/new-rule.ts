@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from 'node:path';
 import { pageMarker } from '../core/lint/pages/read';
 import { root } from './root';
+import { stop } from './stop';
 
 const usage = 'Usage: npm run new-rule ID [FAMILY], for example: npm run new-rule rpc-my-rule rpc';
 const folder = path.join(root, 'core/rules');
@@ -50,11 +51,6 @@ function scaffoldLabRule(): string {
   const entry = `  {\n    id: '${id}',\n    summary: 'What is wrong, as one sentence.',\n    category: 'availability',\n    severity: 'error',\n  },\n`;
   writeFileSync(path.join(root, list), text.slice(0, at) + entry + text.slice(at));
   return `Now write its summary in ${list}, and its page, ${page}.`;
-}
-
-function stop(message: string): never {
-  console.error(message);
-  process.exit(1);
 }
 
 function labelledCode(label: string, ...lines: readonly string[]): string {

@@ -12,6 +12,7 @@ import { buildProducts, buildSnippets } from './bundling/products';
 import { buildEditorTests, buildTests, bundleOf } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
+import { stop } from './stop';
 import { affectedBy } from './testing/affected';
 import { changedSince, commitOf } from './testing/changed';
 import { recordCost } from './testing/costs';
@@ -186,9 +187,4 @@ async function runAlone({ file, suite: { minutes = 10, downloads = false } }: Te
   const run = { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, isVerbose };
   const { cpuSeconds } = await results.run(file, run);
   if (cpuSeconds !== undefined) recordCost({ name: file, seconds: cpuSeconds });
-}
-
-function stop(message: string): never {
-  console.error(message);
-  process.exit(1);
 }

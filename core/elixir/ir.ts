@@ -406,6 +406,9 @@ export const isVariable = (e: Expr | undefined, name: string | undefined): boole
 /** Whether `e` is a variable named `_` or `_name`. */
 export const isUnderscored = (e: Expr | undefined): boolean => e?.kind === 'variable' && e.name.startsWith('_');
 
+export const isTextLike = (e: Expr): boolean =>
+  e.kind === 'string' || e.kind === 'charlist' || (e.kind === 'binary' && e.operator === '<>');
+
 export const isEmptyList = (e: Expr | undefined): boolean => e?.kind === 'list' && e.items.length === 0 && !e.tail;
 
 /** Returns the value if `e` is a pair with the atom key `key`. */

@@ -96,11 +96,9 @@ const aheadPattern = new RegExp(`${futureTime}|${imminentTime}`, 'g');
 const imminentPathsCache = new WeakMap<Run, readonly string[]>();
 
 function imminentPathsOf(history: History, run: Run): readonly string[] {
-  const paths =
-    imminentPathsCache.get(run) ??
-    [...leavesOf(history, run)].flatMap(([path, values]) => (values.some((text) => text.includes(imminentTime)) ? [path] : []));
-  imminentPathsCache.set(run, paths);
-  return paths;
+  return getOrCreate(imminentPathsCache, run, () =>
+    [...leavesOf(history, run)].flatMap(([path, values]) => (values.some((text) => text.includes(imminentTime)) ? [path] : [])),
+  );
 }
 
 /** Called for each number, string and time with its path, and returns the replacement text. Not called for atoms. */

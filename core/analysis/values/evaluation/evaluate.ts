@@ -147,7 +147,7 @@ function evaluateUncached(state: EvaluatorState, e: Expr): Value {
       const own = list(e, e.pairs.map(at), false);
       const whole = e.base ? merge(e, at(e.base), own) : own;
       const items = whole.items.filter((i) => i.kind === 'tuple');
-      return { kind: 'map', items, open: whole.open, expr: e, ...(e.struct?.kind === 'alias' && { struct: e.struct.name }) };
+      return { kind: 'map', items, open: whole.open, expr: e };
     }
     case 'binary':
       return evaluateBinary(e, at);

@@ -37,7 +37,6 @@ export interface MapValue extends ValueBase {
   readonly kind: 'map';
   readonly items: readonly TupleValue[];
   readonly open: boolean;
-  readonly struct?: string;
 }
 /** One of several values, depending on an unknown condition. */
 export interface EitherValue extends ValueBase {

@@ -4,7 +4,7 @@ import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../
 import { type ForwardFlow, traceForward, type ValueHolder } from '../../../analysis/values/flow/forward';
 import type { ValuePart } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
-import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
+import { calledName, callsBelow, type Expr, isAtom, isTextLike } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
 
 /**
@@ -92,8 +92,4 @@ function onlyComputesValue(body: Expr): boolean {
 function onlyLogsOrPrints(e: Expr): boolean {
   if (e.kind === 'block') return e.body.every(onlyLogsOrPrints);
   return isAtom(e, 'nil') || isAtom(e, 'ok') || (e.kind === 'call' && outputFunctions.test(calledName(e)));
-}
-
-function isTextLike(e: Expr): boolean {
-  return e.kind === 'string' || e.kind === 'charlist' || (e.kind === 'binary' && e.operator === '<>');
 }

@@ -5,7 +5,7 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import type { Selectors } from '../../../analysis/values/flow/parts';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
-import { calledName, type Expr, isAtom } from '../../../elixir/ir';
+import { calledName, type Expr, isAtom, isTextLike } from '../../../elixir/ir';
 import { configIn, effectiveSettingOf } from '../../../project/config';
 import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
@@ -53,12 +53,7 @@ function createsStrings(e: Expr, path: Selectors): boolean {
   if (path.join() === 'item')
     return e.kind === 'sigil' ? /^[wW]$/.test(e.name) && !e.modifiers.includes('a') : calledName(e) === 'String.split';
   if (e.kind === 'sigil' || path.length > 0) return e.kind === 'sigil' && path.length === 0 && /^[sScC]$/.test(e.name);
-  return (
-    e.kind === 'string' ||
-    e.kind === 'charlist' ||
-    (e.kind === 'binary' && e.operator === '<>') ||
-    stringReturningCallPattern.test(calledName(e))
-  );
+  return isTextLike(e) || stringReturningCallPattern.test(calledName(e));
 }
 
 function settingRead(file: FileFacts, e: Expr, path: Selectors): NodeNameSetting | undefined {
