@@ -130,8 +130,11 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
 /** Skips steps such as `put_change`, which keep the constraints of the changeset that they get. */
 function builderOf(file: FileFacts, changeset: Expr): string {
   const e = definitionOf(file, changeset);
-  const isStep = e.kind === 'call' && /^Ecto\.Changeset\.(?!change$|cast$)/.test(calledName(e));
-  return isStep && e.args[0] ? builderOf(file, e.args[0]) : calledName(e);
+  const name = calledName(e);
+  if (e.kind !== 'call' || !name.startsWith('Ecto.Changeset.') || !e.args[0]) return name;
+  const earlier = builderOf(file, e.args[0]);
+  // `change` and `cast` take either a changeset or a struct.
+  return /\.(?:change|cast)$/.test(name) && !/changeset/i.test(earlier) ? name : earlier;
 }
 
 /** Whether an `{:error, changeset}` from the call raises at each of its uses, in a `=` or a `case`. A `with` passes it on. */
