@@ -5,7 +5,7 @@ import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { isLogging } from '../../../analysis/values/logging';
 import { resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
-import { ancestorsOf, enclosing, type FileFacts } from '../../../elixir/facts';
+import { enclosing, type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, isAtom, labelOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument } from '../../../lint/edits/basic';
@@ -42,9 +42,17 @@ function mayMisreadTimeout(file: FileFacts, call: Call): boolean {
   if (name?.kind === 'atom' && name.value.includes('alive')) return uses.some(({ kind }) => kind !== 'returned');
   const takesData = (by: Expr): boolean =>
     by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !exprsRunBy(file, [by]).some((e) => isAtom(e, 'badrpc'));
-  const holderOf = (e: Expr) => [...ancestorsOf(file, e)].find(({ kind }) => !['tuple', 'list', 'map', 'pair'].includes(kind)) ?? [];
-  const takers = [...uses.flatMap((use) => (use.kind === 'operand' ? use.by : [])), ...resultOccurrencesOf(file, call).flatMap(holderOf)];
-  return !uses.some(({ kind }) => kind === 'matched') && takers.some(takesData);
+  const isTaken = (e: Expr): boolean => usesOfValue(file, e).some((use) => use.kind === 'operand' && takesData(use.by));
+  return !uses.some(({ kind }) => kind === 'matched') && [...holdersOf(file, call)].some(isTaken);
+}
+
+/** The call, and each tuple, list or map that holds its result at any depth. */
+function holdersOf(file: FileFacts, call: Call): ReadonlySet<Expr> {
+  const holders = new Set<Expr>([call]);
+  for (const holder of holders)
+    for (const parent of resultOccurrencesOf(file, holder).map((e) => parentOf(file, e)))
+      if (parent && ['tuple', 'list', 'map', 'pair'].includes(parent.kind)) holders.add(parent);
+  return holders;
 }
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
