@@ -34,11 +34,11 @@ export function withTopology(recipe: Recipe, snippets: readonly Snippet[], proje
   const topology = snippets.find(({ prefix }) => prefix === 'libcluster-topology');
   if (!topology) return recipe;
   const whole = sampleOf(topology).replace(/^# To start three nodes.*\n(?:#.*\n)*/m, '');
-  // A release that does not boot without its list of nodes never reaches the branch for an empty one.
+  // A release that does not boot without its list of nodes never reaches the DNS branch. Development still needs its own.
   const isListed = [productionCodeOf(project), ...recipe.pieces.map(([, text]) => text)].some((text) =>
     text.includes('raise("CLUSTER_NODES'),
   );
-  const settings = isListed ? whole.replace(/^else\n.*^end$/ms, 'end') : whole;
+  const settings = isListed ? whole.replace(/^ {2}# The DNS name.*?^ {2}end\n\n/ms, '') : whole;
   return {
     ...recipe,
     needs: [...recipe.needs, 'libcluster'],

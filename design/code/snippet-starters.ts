@@ -45,7 +45,7 @@ export async function placeOfStarter(
     const text = (await read(path)) ?? '';
     const present = snippetsInDocument(snippets, { path: undefined, text }).find((match) => match.snippet === snippet);
     if (present) return { path, line: present.line };
-    // `ra-cluster` brings only the first branch of this topology, which is too little for a match.
+    // `ra-cluster` brings this topology without its DNS branch, which can be too little for a match.
     const branch = snippet.prefix === 'libcluster-topology' ? text.split('\n').indexOf('if cluster_nodes != [] do') : -1;
     if (branch >= 0 && text.includes('config :libcluster')) return { path, line: branch };
     const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path })] })}\n`;

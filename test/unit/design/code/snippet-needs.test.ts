@@ -71,8 +71,10 @@ test('ra-cluster brings libcluster-topology, and both get their packages, settin
   assert.match(files[runtime] ?? '', /^import Config\n.*config :ra, data_dir.*config :shop, Shop\.Raft,/s);
   for (const child of ['Shop.Raft', 'Cluster.Supervisor']) assert.equal(count(files[application], child), 1);
   assert.equal(count(files[runtime], 'To start three nodes'), 1);
-  const again = await placeOfStarter(snippet('libcluster-topology'), snippets, await factsOf(files), async (path) => files[path]);
-  assert.ok('line' in again, 'Insert a Snippet adds no second topology.');
+  for (const text of [files[runtime], files[runtime]?.replace(/^ *#.*\n/gm, '')]) {
+    const again = await placeOfStarter(snippet('libcluster-topology'), snippets, await factsOf(files), async () => text);
+    assert.ok('line' in again, 'Insert a Snippet adds no second topology, with or without the comments.');
+  }
 });
 
 test('ra-cluster brings no second topology, and none to a project that has :ra already', async () => {
@@ -183,9 +185,9 @@ test('a module without a valid name gets only its package', async () => {
   }
 });
 
-test('ra-cluster gets no DNS branch, since its release does not boot without CLUSTER_NODES', async () => {
+test('ra-cluster gets no DNS branch, which its release cannot reach, but still connects in development', async () => {
   const settings = (await accept('ra-cluster', raft, fresh))[runtime] ?? '';
-  assert.deepEqual(settings.match(/(?<=Cluster\.Strategy\.)\w+/g), ['Epmd']);
+  assert.deepEqual(settings.match(/(?<=Cluster\.Strategy\.)\w+/g), ['Epmd', 'LocalEpmd']);
 });
 
 test('settings and children that the project has are kept', async () => {
