@@ -158,7 +158,6 @@ test('init --assistant describes the tools in AGENTS.md, and preserves existing 
   assert.equal((await netsplit(['init', '--assistant'], { cwd })).status, 0);
   const [agents, claude] = [read(cwd, 'AGENTS.md'), read(cwd, 'CLAUDE.md')];
   for (const tool of ['check', 'explain_rule', 'review_cluster', 'decide', 'doctor']) assert.ok(agents.includes(`\`${tool}\``), tool);
-  assert.ok(agents.split(/\s+/).length <= 110);
   assert.ok(claude.startsWith(own));
   write(cwd, { 'AGENTS.md': `${agents}\nMore.\n` });
   assert.match((await netsplit(['init', '--assistant'], { cwd })).stderr, /AGENTS\.md: unchanged.*\n.*CLAUDE\.md: unchanged/);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
+import { assertBrief } from '../support/brief';
 import { directory, netsplit, read, repository } from './netsplit';
 import { base, edited, type Files } from './requirements-files';
 
@@ -116,7 +117,7 @@ test('git applies the output of both streams, as the advice says', async (t) => 
   assert.match(read(cwd, 'mix.exs'), /\{:ra, /);
 });
 
-test('the summary of the inventory fits in 400 words', async (t) => {
+test('the summary of the inventory is brief', async (t) => {
   const summary = await printed(directory(t, plain), '--kind inventory --set nodes=5');
-  assert.ok(summary.split(/\s+/).length <= 400, summary);
+  assertBrief(summary);
 });

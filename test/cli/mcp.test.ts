@@ -18,6 +18,7 @@ import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
 import { kinds } from '../../design/decide/kinds/index';
 import { probeScript } from '../../doctor/probe/script';
+import { assertBrief } from '../support/brief';
 import { umbrella } from '../support/design-project';
 import { messagesIn } from '../support/messages';
 import { bundle, cleanSource, directory, elapsedSource, mix, netsplit, repository, write } from './netsplit';
@@ -55,9 +56,7 @@ async function connectClient(t: TestContext, transport: Transport): Promise<{ re
   };
 }
 
-const countWords = (text: string): number => text.split(/\s+/).filter((word) => word !== '').length;
-
-test('the default tools are read-only, and each description says in at most 40 words when to use it', async (t) => {
+test('the default tools are read-only, and each description says when to use it', async (t) => {
   const { client } = await connect(t, directory(t, {}));
   const { tools } = await client.listTools();
   assert.deepEqual(
@@ -67,7 +66,6 @@ test('the default tools are read-only, and each description says in at most 40 w
   for (const { name, description = '', annotations } of tools) {
     assert.equal(annotations?.readOnlyHint, true, name);
     assert.match(description, /\bUse it (?:when|after|before)\b/, name);
-    assert.ok(countWords(description) <= 40, name);
   }
 });
 
@@ -113,10 +111,9 @@ test('--allow-run adds race, drill and verify, which are marked as running code'
     running.map(({ name }) => name),
     ['race', 'drill', 'verify'],
   );
-  for (const { name, annotations, description = '' } of running) {
+  for (const { annotations, description = '' } of running) {
     assert.deepEqual([annotations?.destructiveHint, annotations?.openWorldHint], [true, true]);
     assert.match(description, /^Runs the user’s code\b.+Use it when/);
-    assert.ok(countWords(description) <= 40, name);
   }
 });
 
@@ -209,25 +206,25 @@ test('invalid arguments and paths outside the project fail with a specific messa
   assert.match(await failure('explain_rule', { rule: 'clock-wall-elapse' }), /Did you mean `clock-wall-elapsed`\?/);
 });
 
-test('check, review_cluster and explain_rule stay within their word limits', async (t) => {
+test('check, review_cluster and explain_rule answer briefly', async (t) => {
   for (const example of ['inventory', 'tickets', 'presence', 'ledger']) {
     const { call } = await connect(t, path.resolve('examples', example));
     const found = await call('check');
     assert.match(found.text, /^[\w/.]+:\d+: (?:error|warning)\[/);
-    assert.ok(countWords(found.text) <= 450, `check of ${example}: ${countWords(found.text)} words`);
+    assertBrief(found.text);
     const { text } = await call('review_cluster');
     for (const title of ['Consistency model', 'Clustering strategy', 'Failure modes', 'Split-brain risk', 'Recommendations'])
       assert.ok(text.includes(`## ${title}\n`), title);
     assert.match(text, /More: `review_cluster` with `evidence`/);
     const [answers = '', files = ''] = text.split('## Files to read first');
-    assert.ok(countWords(answers) <= 400, `review of ${example}: ${countWords(answers)} words`);
+    assertBrief(answers);
     assert.match(files, /^- `lib\/\S+\.ex`: \w/m);
   }
   const { call } = await connect(t, directory(t, {}));
   for (const { id } of rules) {
     const { text } = await call('explain_rule', { rule: id });
     assert.ok(text.startsWith(`${id}: `));
-    assert.ok(countWords(text) <= 400, `${id}: ${countWords(text)} words`);
+    assertBrief(text);
   }
 });
 
@@ -252,7 +249,7 @@ test('decide infers answers from the project, and asks only questions that can c
   for (const kind of Object.keys(kinds)) {
     const { text, failed } = await call('decide', { kind, runs: ['none'] });
     assert.ok(!failed, text);
-    assert.ok(countWords(text) <= 300, `${kind}: ${countWords(text)} words`);
+    assertBrief(text);
   }
 });
 
@@ -314,7 +311,7 @@ test('doctor reads text, a log inside the project, or only the project', async (
   const { call } = await start(t, root);
   const { text } = await call('doctor', { text: log });
   assert.match(text, /^1\. The peer has another node name.*\nEvidence: line 1: .*\nConfirm \(IEx\): :erl_epmd\.names\(~c"10\.0\.1\.5"\)/);
-  assert.ok(countWords(text) <= 400, `${countWords(text)} words`);
+  assertBrief(text);
   assert.equal((await call('doctor', { path: 'log/app.log' })).text, text.replaceAll('line 1', 'log/app.log:1'));
   assert.match(
     (await call('doctor')).text,

@@ -11,6 +11,7 @@ import { remainingSteps as stepsOf } from '../../design/code/steps';
 import type { GeneratedCode } from '../../design/code/types';
 import type { OptionId } from '../../design/decide/ids';
 import { checklistOf, checklistText } from '../../design/show/deployment';
+import { assertBrief } from '../support/brief';
 import { directory, netsplit, read } from './netsplit';
 import {
   autoscaler,
@@ -123,13 +124,10 @@ test('advice covers the autoscaler, and the Machines that a mount replaces', asy
 });
 
 test('`--code` prints the decision, the files and the list in few words, with the user’s command', async (t) => {
-  for (const [flags, most] of [
-    ['--kind cart', 450],
-    ['--kind inventory --option ra', 600],
-  ] as const) {
+  for (const flags of ['--kind cart', '--kind inventory --option ra']) {
     const args = ['decide', ...flags.split(' '), '--code', '.', '--apply'];
     const { stdout, stderr } = await netsplit(args, { cwd: directory(t, base), env: { NETSPLIT_UNDER_MIX: '1' } });
-    assert.ok(`${stdout}${stderr}`.split(/\s+/).length <= most, stdout + stderr);
+    assertBrief(stdout + stderr);
     assert.match(stdout, /^Decision: .*\n\nCost in a partition: /);
     assert.doesNotMatch(stdout, /defmodule|Steps/);
     assert.match(

@@ -3,6 +3,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { lexer, walkTokens } from 'marked';
 import type { Review } from '../../core/review/review';
+import { assertBrief } from '../support/brief';
 import { cleanSource, directory, mix, netsplit } from './netsplit';
 
 const repository = path.resolve('.');
@@ -48,7 +49,7 @@ test('review of examples/inventory finds the cluster, and the distributed compon
     assert.ok(kinds.includes(kind), kind);
 });
 
-test('a review has a verdict, three first actions, a partition table and five answers in at most 450 words, and then the files to read', async () => {
+test('a review has a verdict, three first actions, a partition table and five brief answers, and then the files to read', async () => {
   const markdown = await review(repository, 'examples/inventory');
   assert.deepEqual(
     [...markdown.matchAll(/^## (.*)$/gm)].map(([, title]) => title),
@@ -74,7 +75,7 @@ test('a review has a verdict, three first actions, a partition table and five an
   );
   assert.match(markdown, /after 11 to 19 s/);
   assert.match(markdown, /\n\n- `lib\/inventory\/quorum\.ex`: .*\n- `config\/runtime\.exs`: /);
-  assert.ok(markdown.replace(/## Files to read first.*/s, '').split(/\s+/).length <= 450, markdown);
+  assertBrief(markdown);
 });
 
 test('review --evidence lists every finding that check reports', async () => {

@@ -8,6 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
 import { git, netsplit, read, write } from '../cli/netsplit';
+import { assertBrief } from '../support/brief';
 import { labEnv, mixExs, temporaryDirectory } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
 import { commitAndTag } from '../support/lab-versions';
@@ -50,7 +51,7 @@ test('the race tool reports progress, then a short result with the steps', async
   assert.match(text, /^lib\/polls\/tally\.ex:23: error\[race-not-serializable\] Polls\.vote\/2 races with itself/);
   assert.deepEqual(text.match(/[ab]: :ets\.\w+/g), ['a: :ets.lookup', 'b: :ets.lookup', 'b: :ets.insert', 'a: :ets.insert']);
   assert.match(text, /observe: 1; in a serial order: 2\n1 finding\. Scenarios: 1 failed\./);
-  assert.ok(text.split(/\s+/).length <= 150, text);
+  assertBrief(text);
   assert.match(messages.join('\n'), /This runs the application in [\s\S]*Starting two nodes/);
 });
 
@@ -86,7 +87,7 @@ test('the drill tool reports progress, then a short result with the steps and wh
   assert.match(text, /Use `settle` to wait longer/);
   const [, saved = ''] = /^saved (.+)\.$/m.exec(text) ?? assert.fail(text);
   assert.match(readFileSync(path.join(root, 'ledger', saved), 'utf8'), /always.+Node\.alive\?/);
-  assert.ok(text.split(/\s+/).length <= 230, text);
+  assertBrief(text);
   assert.match(messages.join('\n'), /This runs the application in .+Scenario 1 of 1, a is killed/s);
 });
 

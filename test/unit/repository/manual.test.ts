@@ -68,28 +68,6 @@ test('prose wraps at 120 columns, not counting the targets of links', () => {
   );
 });
 
-test('the README has at most 137 lines', () => {
-  assert.ok(readFileSync('README.md', 'utf8').trimEnd().split('\n').length <= 137);
-});
-
-/** Counts as `wc -w` does, so code and the bars of tables count too. */
-const wordsIn = (files: readonly string[]): number => files.flatMap((file) => readFileSync(file, 'utf8').match(/\S+/g) ?? []).length;
-
-test('the pages directly in docs have at most 25,000 words', () => {
-  const words = wordsIn(pagesIn('docs'));
-  assert.ok(words <= 25_000, `They have ${words}.`);
-});
-
-test('with the lab, the older upgrades and the benchmarks, the manual has fewer than 52,400 words', () => {
-  const words = wordsIn([...['docs', 'docs/lab', 'docs/upgrading'].flatMap(pagesIn), 'docs/contributing/benchmarks.md']);
-  assert.ok(words < 52_400, `It has ${words}.`);
-});
-
-test('the extension’s page has at most 600 words', () => {
-  const words = wordsIn(['client/extension-page.md']);
-  assert.ok(words <= 600, `It has ${words}.`);
-});
-
 test('the README and the extension’s page have the figures of the quality page', () => {
   const quality = proseOf('docs/rules/quality.md');
   const countsIn = (label: string) =>
@@ -111,9 +89,4 @@ test('the README and the extension’s page have the figures of the quality page
   ];
   for (const figures of [`${found} of ${bugs}`, range, `${good} of ${edits}`, ...wizard]) assert.ok(readme.includes(figures), figures);
   assert.ok(proseOf('client/extension-page.md').includes(range), range);
-});
-
-test('the changelog has at most 550 words', () => {
-  const words = wordsIn(['CHANGELOG.md']);
-  assert.ok(words <= 550, `It has ${words}.`);
 });

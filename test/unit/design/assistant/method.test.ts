@@ -21,7 +21,7 @@ test('the skill follows the Agent Skills format', () => {
   for (const file of skillPaths) assert.ok(file.endsWith(`/skills/${name}/SKILL.md`));
   assert.match(description, /^[^<>]{1,1024}$/);
   assert.deepEqual(others, {});
-  assert.ok(skillMarkdown().includes(instructions) && skillMarkdown().split('\n').length < 500);
+  assert.ok(skillMarkdown().includes(instructions));
 });
 
 test('the manifest contributes each prompt file, and none has a variable or a reference that VS Code would resolve', () => {

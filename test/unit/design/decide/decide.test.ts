@@ -11,6 +11,7 @@ import { type QuestionId, questions } from '../../../../design/decide/questions'
 import type { Decision, Situation } from '../../../../design/decide/types';
 import { answerMarkdown } from '../../../../design/show/answer';
 import { reportOf } from '../../../../design/show/report';
+import { assertBrief } from '../../../support/brief';
 
 const scoreOf = ({ recommended, others }: Decision, option: string): number | undefined =>
   [recommended, ...others].find((one) => one?.option === option)?.score;
@@ -477,9 +478,8 @@ test('only a document without a database, which gets no code, is said to be only
 
 const reportFor = (decision: Decision) => reportOf(decision, { dependencies: [], files: new Map() });
 
-test('every answer is at most 500 words', () => {
-  for (const decision of reachableDecisions)
-    assert.ok(answerMarkdown(reportFor(decision)).split(/\s+/).length <= 500, JSON.stringify(decision.situation));
+test('every answer is brief', () => {
+  for (const decision of reachableDecisions) assertBrief(answerMarkdown(reportFor(decision)), JSON.stringify(decision.situation));
 });
 
 test('the code lists the processes that must be started', () => {

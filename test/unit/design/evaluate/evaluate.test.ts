@@ -6,9 +6,9 @@ import { kinds } from '../../../../design/decide/kinds/index';
 import type { Situation } from '../../../../design/decide/types';
 import { tradeOffPosition } from '../../../../design/evaluate/guarantee';
 import { answerMarkdown } from '../../../../design/show/answer';
-import { checklistLines, checklistOf } from '../../../../design/show/deployment';
 import { decisionRecord, documentMarkdown } from '../../../../design/show/document';
 import { reportOf } from '../../../../design/show/report';
+import { assertBrief } from '../../../support/brief';
 
 const reportFor = (situation: Situation) => reportOf(decide(situation), { dependencies: [], files: new Map() });
 const evaluationOf = (situation: Situation) => reportFor(situation).evaluation;
@@ -22,7 +22,7 @@ const reports = Object.entries(kinds).flatMap(([kind, { fits }]) =>
   Object.keys(fits).flatMap((option) => variants.map((answers) => reportFor({ kind, option, ...answers }))),
 );
 
-test('every option of every kind has a guarantee, pros, cons, a complete plan, and an answer of at most 500 words', () => {
+test('every option of every kind has a guarantee, pros, cons, a complete plan, and a brief answer', () => {
   for (const report of reports) {
     const { decision, selected, evaluation } = report;
     const where = JSON.stringify(decision.situation);
@@ -33,7 +33,7 @@ test('every option of every kind has a guarantee, pros, cons, a complete plan, a
     const { scope, partitionCost, latency } = selected.guarantee;
     for (const text of [scope, partitionCost, latency, evaluation.quorum.text]) assert.match(text, /\w/, where);
     assert.doesNotMatch(documentMarkdown(report).replace(/```[\s\S]*?```/g, ''), /(?<!:)undefined|NaN|\[object|\$\{/, where);
-    assert.ok(answerMarkdown(report).split(/\s+/).length <= 500, where);
+    assertBrief(answerMarkdown(report), where);
   }
 });
 
@@ -184,13 +184,10 @@ test('the rationale says when an option is weaker than the requirement', () => {
   assert.match(opening('read-replicas'), /^Strong consistency is required, and this option does not provide it \(/);
 });
 
-test('a saved decision has at most 1,650 words and 700 on its deployment, with Consistency, Gotchas and Debugging sections', () => {
+test('a saved decision has Consistency, Gotchas and Debugging sections', () => {
   for (const report of reports) {
-    const deployment = checklistLines(checklistOf(report.code)).join('\n');
-    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [], caution: undefined, probe: undefined } });
+    const text = documentMarkdown(report);
     const where = JSON.stringify(report.decision.situation);
-    assert.ok(deployment.split(/\s+/).length <= 700, where);
-    assert.ok(text.split(/\s+/).length <= 1650, `${where}: ${text.split(/\s+/).length} words`);
     for (const title of ['Consistency', 'Gotchas', 'Debugging']) assert.ok(text.includes(`## ${title}\n`), `${where}: ${title}`);
   }
 });

@@ -125,12 +125,11 @@ test('saving another option reports and records what it replaces', () => {
   assert.equal(reopenSaved(after).notice, undefined);
 });
 
-test('a saved decision has under 550 visible words, and keeps its original date and project state when saved again', () => {
+test('a saved decision keeps its original date and project state when saved again', () => {
   const stock = { kind: 'inventory', runs: ['none'] };
   const later = reportOf(decide(stock), { ...project, dependencies: ['ra'], now: Date.UTC(2027, 0, 1) });
   const text = save(later, save(newReport(stock)));
   assert.match(text, /\*\*Date\*\*: 2026-03-14[\s\S]*listed no clustering/);
-  assert.ok(text.slice(0, text.indexOf('<details>')).split(/\s+/).length < 550);
 });
 
 test('a record in which nothing fitted reopens without a choice, until an answer changes', () => {

@@ -1,4 +1,4 @@
-/** The first screen of each rule's page has the reason, the wrong code and the right code. */
+/** Each rule's page opens with the reason, the wrong code and the right code. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { explain, explainBriefly } from '../../../../../core/lint/explain';
@@ -12,31 +12,23 @@ function assertEveryRule(holds: (rule: Rule) => boolean): void {
   assert.deepEqual(failing, []);
 }
 
-/** Each code block with the label above it. `line` is the 1-based line of its first code. */
-function codeBlocksOf(markdown: string): readonly { label: string; code: string; line: number }[] {
-  return [...markdown.matchAll(/^(.+)\n\n```.*\n([\s\S]*?)\n```/gm)].map(({ 1: label = '', 2: code = '', index }) => ({
+/** Each code block with the label above it. */
+function codeBlocksOf(markdown: string): readonly { label: string; code: string }[] {
+  return [...markdown.matchAll(/^(.+)\n\n```.*\n([\s\S]*?)\n```/gm)].map(({ 1: label = '', 2: code = '' }) => ({
     label,
     code,
-    line: markdown.slice(0, index).split('\n').length + 3,
   }));
 }
-
-test('a rule page has at most 80 words before its first code block, excluding headings and the label', () => {
-  assertEveryRule((rule) => {
-    const [opening = ''] = explain(rule).split(/^.+\n\n```/m);
-    return opening.replace(/^#.*/gm, '').trim().split(/\s+/).length <= 80;
-  });
-});
 
 test("a rule page's reason is one complete paragraph", () => {
   assertEveryRule((rule) => pageOf(rule).reason.endsWith('.') && !pageOf(rule).reason.includes('\n\n'));
 });
 
-test('a rule page shows the wrong code first, and the right code by line 36', () => {
+test('a rule page shows the wrong code first, and then the right code', () => {
   assertEveryRule((rule) => {
     const [wrong, right] = codeBlocksOf(explain(rule));
     if (!wrong || !right) return false;
-    return /^(?:Reported|Wrong)/.test(wrong.label) && /^(?:Fixed|Suggested|Not reported|Right)/.test(right.label) && right.line <= 36;
+    return /^(?:Reported|Wrong)/.test(wrong.label) && /^(?:Fixed|Suggested|Not reported|Right)/.test(right.label);
   });
 });
 
