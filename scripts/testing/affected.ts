@@ -1,8 +1,10 @@
 // Estimates which test files a change affects, for `--since=REF`. It can miss some, so `.ci/run` does not use it.
+import { posix } from 'node:path';
 import { importsIn, type Sources } from '../../test/support/imports';
 
 const product = /^(?:core|design|doctor|host|lab|server|cli|snippets)\//;
 const data = /(?<!\.ts)$/;
+const manual = /^(?:docs\/|[^/]+\.md$)/;
 const templates = /^(?:design|snippets|test\/generated)\//;
 const lab = /^(?:lab|mix|examples|core\/race-fixes|cli\/src\/(?:commands\/)?(?:lab|race|drill|verify|assistant)|test\/proofs)\b/;
 
@@ -14,20 +16,24 @@ const subjects: readonly (readonly [tests: RegExp, ...subjects: RegExp[]])[] = [
   [/^page\//, /^(?:client\/webview|core\/picture|design|lab\/drill\/picture)\//],
   [/^(?:generated\/|hex\/generated\.)/, templates],
   [/^hex\/(?:elections|platforms|snippet-cluster|topologies)\./, templates, lab],
-  [/^(?:lab|hex)\/(?:manual|phx-new|tutorial|workflow)\./, lab, /^(?:README\.md|docs\/(?!contributing\/))/],
   [/^(?:lab|hex)\//, lab, /^test\/releases\//],
   [/^sql\//, templates, /^lab\/database\//],
-  [/^elixir\//, /^(?:core|design\/code|snippets|doctor|examples|docs\/rules|test\/(?:rules|fixtures))\//],
-  [/^action\//, /^(?:action\.yml|\.github|cli\/src\/action|scripts\/action|docs\/ci\.md)/],
+  [/^elixir\//, /^(?:core|design\/code|snippets|doctor|examples|test\/(?:rules|fixtures))\//],
+  [/^action\//, /^(?:action\.yml|\.github|cli\/src\/action|scripts\/action)/],
   [/^install\//, /^scripts\/(?:prepare|build)\./],
-  [/^editors\//, /^(?:server\/|docs\/editors\.md)/],
+  [/^editors\//, /^server\//],
 ];
 
 const build = /^(?:package(?:-lock)?\.json$|scripts\/(?:bundling\/|run\.mjs$))/;
 
 /** Returns a predicate that tells whether the `changed` paths are likely to affect a test file. */
-export function affectedBy(changed: readonly string[], sources: Sources): (file: string) => boolean {
+export function affectedBy(paths: readonly string[], sources: Sources): (file: string) => boolean {
+  const changed = paths.filter((path) => !manual.test(path));
   const importers = importersIn(sources);
+  const ofPages = dependentsOf(
+    paths.filter((path) => manual.test(path)).flatMap((path) => readersOf(path, sources)),
+    importers,
+  );
   const ofAnyChange = dependentsOf(changed, importers);
   // The helpers of the other suites import most of the product, so only unit tests follow those imports.
   const ofTestCode = dependentsOf(
@@ -36,7 +42,7 @@ export function affectedBy(changed: readonly string[], sources: Sources): (file:
   );
   return (file) => {
     const suite = file.split('/')[1];
-    if ((suite === 'unit' ? ofAnyChange : ofTestCode).has(moduleOf(file))) return true;
+    if ([ofPages, suite === 'unit' ? ofAnyChange : ofTestCode].some((affected) => affected.has(moduleOf(file)))) return true;
     const [, ...patterns] = subjects.find(([tests]) => tests.test(file.slice('test/'.length))) ?? [];
     const isFixture = (path: string) => path.startsWith(`test/${suite}/`) && data.test(path);
     return changed.some((path) => patterns.length === 0 || isFixture(path) || [build, ...patterns].some((each) => each.test(path)));
@@ -44,6 +50,13 @@ export function affectedBy(changed: readonly string[], sources: Sources): (file:
 }
 
 const moduleOf = (path: string): string => path.replace(/\.ts$/, '');
+
+/** Returns the test modules that name a page of the manual, or its whole folder. */
+function readersOf(page: string, sources: Sources): readonly string[] {
+  const folder = posix.dirname(page);
+  const names = folder === '.' ? [`'${page}'`] : [`'${page}'`, `'${folder}'`, `\`${folder}/\${`];
+  return [...sources].filter(([file, text]) => file.startsWith('test/') && names.some((name) => text.includes(name))).map(([file]) => file);
+}
 
 type Importers = ReadonlyMap<string, ReadonlySet<string>>;
 
