@@ -1,4 +1,4 @@
-// npm run bench:consistency: a drill with `--put` and `--get` beside one with `--write`, and how the checker's time grows.
+// npm run bench -- consistency: a drill with `--put` and `--get` beside one with `--write`, and how the checker's time grows.
 import assert from 'node:assert/strict';
 import { storeCallsOf } from '../../lab/oracles/drill/consistency/calls';
 import { violationsIn } from '../../lab/oracles/drill/consistency/linearizable';

@@ -1,4 +1,4 @@
-// npm run bench:copy [-- race|drill]: measures how much a large git-ignored folder slows down a race and a drill.
+// npm run bench -- copy [race|drill]: measures how much a large git-ignored folder slows down a race and a drill.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// npm run bench:doctor: the time and memory that `netsplit doctor` takes for logs of 25 MB and 100 MB.
+// npm run bench -- doctor: the time and memory that `netsplit doctor` takes for logs of 25 MB and 100 MB.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// npm run bench:drill [-- [--compare COMMAND | --release CLI] [PROJECT…]]: the time and memory of `netsplit drill` with all default scenarios.
+// npm run bench -- drill [--compare COMMAND | --release CLI] [PROJECT…]: the time and memory of `netsplit drill` with all default scenarios.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-// npm run bench:planted -- [--jobs N] [--reports DIRECTORY] [STORE…]: how many planted consensus bugs `drill --put --get` finds.
+// npm run bench -- planted [--jobs N] [--reports DIRECTORY] [STORE…]: how many planted consensus bugs `drill --put --get` finds.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-// `npm run bench:race -- --compare CLI`: times this build and another one alternately, on the same compiled project.
+// `npm run bench -- race --compare CLI`: times this build and another one alternately, on the same compiled project.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-// The projects of `npm run bench:race`, and the change that it makes to them.
+// The projects of `npm run bench -- race`, and the change that it makes to them.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

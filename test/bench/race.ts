@@ -1,4 +1,4 @@
-// npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]
+// npm run bench -- race [FLAG…] [PROJECT [TEST_FILE…]]
 // Times `netsplit race --from-tests` relative to `mix test`: with --changed-since after editing one context, and on the whole project.
 // Then it times the proof of one fix, relative to the whole run. It tries up to three errors to find one with a fix.
 // Without PROJECT, it also times --diff on ten failing saved races, relative to their application's slow start.

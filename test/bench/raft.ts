@@ -1,4 +1,4 @@
-// npm run bench:raft: the generated inventory and `ra-cluster` beside bare `:ra`, on three nodes, before and after a restart.
+// npm run bench -- raft: the generated inventory and `ra-cluster` beside bare `:ra`, on three nodes, before and after a restart.
 //   --soak SECONDS   sends orders to the inventory instead, and watches its memory and timeouts
 //   --upgrade REF    sends orders while the inventory of that commit is upgraded, rolled back and upgraded again
 //   --rate N         orders a second, of two commands each (1,000 for --soak, 300 for --upgrade)

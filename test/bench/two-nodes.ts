@@ -1,4 +1,4 @@
-// npm run bench:two-nodes -- PROJECT…
+// npm run bench -- two-nodes PROJECT…
 // Compares the time of `netsplit drill --from-tests` and `mix test`, with warm builds. It runs `mix test` in each project's own directory.
 import assert from 'node:assert/strict';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import { timed, timedNetsplit } from './timed';
 
 const limits = { ratio: 4, megabytes: 300 };
 const projects = process.argv.slice(2);
-assert.ok(projects.length > 0, 'Name the Mix projects to measure: npm run bench:two-nodes -- PROJECT…');
+assert.ok(projects.length > 0, 'Name the Mix projects to measure: npm run bench -- two-nodes PROJECT…');
 
 async function measure(project: string) {
   const plain = await timed('mix', ['test'], project, process.env);

@@ -1,4 +1,4 @@
-// npm run bench:verify [-- --compare CLI]: the time and memory of the README's `netsplit verify`. CLI is the `dist/cli.js` of 7e8d51a.
+// npm run bench -- verify [--compare CLI]: the time and memory of the README's `netsplit verify`. CLI is the `dist/cli.js` of 7e8d51a.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
