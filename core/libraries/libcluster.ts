@@ -230,6 +230,13 @@ export const packages: Packages = {
   'libcluster_*': { cluster: true, discovery: 'by topologies' },
 };
 
+/** The Kubernetes resource that each `kubernetes_ip_lookup_mode` lists, and its API group if that is not the core group. */
+export const resourceByLookupMode: ReadonlyMap<string | undefined, { readonly resource: string; readonly group?: string }> = new Map([
+  ['pods', { resource: 'pods' }],
+  ['endpoints', { resource: 'endpoints' }],
+  ['endpoint_slices', { resource: 'endpointslices', group: 'discovery.k8s.io' }],
+]);
+
 export const baseNames: readonly string[] = ['node_basename', 'kubernetes_node_basename', 'application_name'];
 
 /** Matches strategies that disconnect a node as soon as one DNS response omits it. */

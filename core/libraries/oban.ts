@@ -1,6 +1,7 @@
 /** Oban: a job queue stored in the database. */
 import type { Behaviours, Library, LibraryFunctionTable, Packages } from './library';
 import { needsDatabasePreset, type PartKind } from './part';
+import { type DeclaredVersion, isKnownToBeAtLeast } from './versions';
 
 export const oban: Library = {
   name: 'Oban',
@@ -47,13 +48,16 @@ export const parts: readonly PartKind[] = [
 ];
 
 /** Recovery is slow because the leader's lease lasts 30 s, and other nodes try to acquire it only every 30 s. */
-export const packages: Packages = { oban: { version: '2.23.0', requirement: '~> 2.18', service: 'postgres', recoversInMs: 75_000 } };
+export const packages: Packages = { oban: { version: '2.24.0', requirement: '~> 2.18', service: 'postgres', recoversInMs: 75_000 } };
 
 /** An Oban plugin (a "service" since 2.24), which the config can refer to by module or by key. */
 export interface Plugin {
   readonly modules: readonly string[];
   readonly key: string;
 }
+
+/** Whether the project's Oban is known to take services as top-level keys, such as `lifeline:`. Older versions raise on those keys. */
+export const hasServiceKeys = (oban: DeclaredVersion | undefined): boolean => isKnownToBeAtLeast(oban, '2.24');
 
 export const cron: Plugin = { modules: ['Oban.Plugins.Cron', 'Oban.Cron'], key: 'cron' };
 export const lifeline: Plugin = { modules: ['Oban.Plugins.Lifeline', 'Oban.Lifeline'], key: 'lifeline' };

@@ -116,6 +116,9 @@ export const packages: Packages = {
   },
 };
 
+/** The option of `subscribe` that names a module which delivers the messages, and may change them. Older versions ignore it. */
+export const senderOption = { name: 'sender', package: 'phoenix_pubsub', since: '2.4' } as const;
+
 /**
  * The Redis adapter. From `filtersByNameSince` on, it drops broadcasts that carry its own `node_name`. Older versions compare a random
  * reference.

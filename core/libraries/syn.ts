@@ -44,6 +44,9 @@ export const functions: LibraryFunctionTable = [
 
 export const packages: Packages = { syn: { cluster: true, version: '3.4.1', requirement: '~> 3.3' } };
 
+/** From this version on, both nodes pass the two processes to a resolver in the same order. */
+export const sameArgumentOrderSince = '3.5';
+
 export const hovers: readonly Hover[] = [
   hoverOf(syn, ':syn', 'register unregister lookup whereis_name', 'syn-wall-clock-conflict'),
   {

@@ -52,6 +52,21 @@ export function releaseSeriesOf(version: string): string {
 /** Returns the version that a requirement pins (`== 1.2.3` or `1.2.3`), or undefined for a range. */
 export const pinnedVersionOf = (requirement: string): string | undefined => /^\s*(?:==\s*)?(\d+\.\d+\.\d\S*)\s*$/.exec(requirement)?.[1];
 
+/** What a project's files say about the version of a dependency. */
+export interface DeclaredVersion {
+  readonly locked?: string | undefined;
+  readonly requirement?: string | undefined;
+}
+
+/** Whether a dependency is certainly `version` or newer: by the lock, or else because its requirement allows nothing older. */
+export function isKnownToBeAtLeast({ locked, requirement = '' }: DeclaredVersion = {}, version: string): boolean {
+  const excludesOlder = (clause: string): boolean => {
+    const bound = /^(?:~>|>=?|==)?\s*(\d+(?:\.\d+)*)/.exec(clause.trim())?.[1];
+    return bound !== undefined && compareVersions(bound, version) >= 0;
+  };
+  return (locked ?? requirement).split(/\bor\b/).every((alternative) => alternative.split(/\band\b/).some(excludesOlder));
+}
+
 /** Whether a Mix requirement allows a version newer than `version`. An unparsable requirement is assumed to. */
 export function allowsNewerThan(requirement: string, version: string): boolean {
   const allows = (clause: string): boolean => {

@@ -1,5 +1,6 @@
 /** Checks that RBAC roles let discovery query the Kubernetes API, and that network policies let the nodes connect. */
 
+import { resourceByLookupMode } from '../../libraries/libcluster';
 import { type DocumentNode, isTemplated, itemsAt, nodeAtPath, nonNegativeIntegerOf, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, resourcesOfKind } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
@@ -8,7 +9,7 @@ import type { DiscoveryDialer } from './node';
 import { type CheckContext, type ManualCheck, type Problem, placeOf, relatedLocation, shellSafeLiteral } from './problem';
 
 export function* checkRbac(pod: Pod | undefined, dialer: DiscoveryDialer): Iterable<Problem | ManualCheck> {
-  const resource = lookupMode(dialer);
+  const { resource, group } = resourceByLookupMode.get(lookupMode(dialer)) ?? {};
   const account = textAt(pod?.spec, 'serviceAccountName') ?? textAt(pod?.spec, 'serviceAccount') ?? 'default';
   const resources = pod?.bundle.resources ?? [];
   const bindings = resources.filter(
@@ -23,17 +24,19 @@ export function* checkRbac(pod: Pod | undefined, dialer: DiscoveryDialer): Itera
   const rules = roles.flatMap((role) => itemsAt(role, 'rules'));
   const has = (rule: DocumentNode, key: string, ...values: readonly (string | undefined)[]): boolean =>
     textsAt(rule, key).some((each) => each === '*' || values.includes(each));
-  if (rules.some((rule) => has(rule, 'resources', resource) && has(rule, 'verbs', 'list'))) return;
-  const near =
-    rules.find((rule) => has(rule, 'resources', resource)) ??
-    rules.find((rule) => has(rule, 'resources', 'pods', 'endpoints') && has(rule, 'verbs', 'list'));
+  const isOfGroup = (rule: DocumentNode): boolean =>
+    group === undefined || has(rule, 'apiGroups', group) || textsAt(rule, 'apiGroups').some(isTemplated);
+  const onResource = rules.filter((rule) => has(rule, 'resources', resource));
+  if (onResource.some((rule) => isOfGroup(rule) && has(rule, 'verbs', 'list'))) return;
+  const near = onResource[0] ?? rules.find((rule) => has(rule, 'resources', 'pods', 'endpoints') && has(rule, 'verbs', 'list'));
   const place = placeOf(dialer.site);
   if (resource !== undefined && near && !roles.includes(undefined)) {
     const [key, missing] = has(near, 'resources', resource) ? ['verbs', 'list'] : ['resources', resource];
-    const list = nodeAtPath(near, key);
+    const list = nodeAtPath(near, isOfGroup(near) ? key : 'apiGroups');
+    const advice = isOfGroup(near) ? `Add \`${missing}\` to its \`${key}\`.` : `Allow that in group \`${group}\`.`;
     yield {
       id: 'role-lacks-resource',
-      message: `Discovery lists ${resource}, which the role of the pods does not allow, so the API returns 403 and no cluster forms. Add \`${missing}\` to its \`${key}\`.`,
+      message: `Discovery lists ${resource}, which the role of the pods does not allow, so the API returns 403 and no cluster forms. ${advice}`,
       place,
       others: relatedLocation(list?.place, 'The role allows only this.'),
     };

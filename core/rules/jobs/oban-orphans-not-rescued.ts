@@ -13,7 +13,7 @@ import { relatedLocation } from '../../project/formation/problem';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import type { Place, Range } from '../../text/positions';
 import { hasCrontab, isDisabled, isProductionPath, isSetting, moduleOfSetting, type Worker, workersIn } from './analysis/oban';
-import { lifelineSuggestions } from './edits/oban';
+import { lifelineSuggestions, takesLifelineKey } from './edits/oban';
 
 export default {
   id: 'oban-orphans-not-rescued',
@@ -59,8 +59,7 @@ export default {
           ...relatedLocation(rescuer?.[0], 'This instance may have Lifeline, and uses the same table.'),
           ...relatedLocation(rescues.filter(({ isCertain }) => isCertain)[0], 'The project rescues jobs itself.'),
         ][0],
-        message:
-          'Orphaned Oban jobs are not rescued: if a node is killed, its jobs stay `executing` forever and are never retried. Enable `Oban.Plugins.Lifeline`.',
+        message: `Orphaned Oban jobs are not rescued: if a node is killed, its jobs stay \`executing\` forever and are never retried. Enable \`${takesLifelineKey(project) ? 'lifeline:' : 'Oban.Plugins.Lifeline'}\`.`,
         suggestions: () => lifelineSuggestions(project, settings, lists, workers),
       };
     }

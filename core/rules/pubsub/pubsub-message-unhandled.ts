@@ -6,6 +6,9 @@ import type { Code } from '../../analysis/summaries/project-code';
 import type { ModuleSummary, Summary } from '../../analysis/summaries/summary';
 import { type Shape, shapeOfPattern, shapesOverlap } from '../../analysis/values/pattern-matching';
 import { type FileFacts, findFunction, isProcess, type ModuleDef } from '../../elixir/facts';
+import { senderOption } from '../../libraries/phoenix-pubsub';
+import { compareVersions } from '../../libraries/versions';
+import { exactVersionOf } from '../../lint/coverage';
 import type { Finding, RelatedPlace, Rule, Suggestion } from '../../lint/rule';
 import { clusterEvidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
@@ -134,7 +137,9 @@ function unhandledMessagesOf({ name, path, clauses }: Listener, own: ProjectFact
   if (!module || mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
   const missed = new Map<string, UnhandledMessage>();
   const callbacks = own.code.functionsOf(name).filter((fn) => fn.path === path && fn.callback !== undefined);
+  const ignoresSender = compareVersions(exactVersionOf(own, senderOption.package) ?? senderOption.since, senderOption.since) < 0;
   for (const subscription of callbacks.flatMap((fn) => [...subscriptionsOf(own.code, fn)])) {
+    if (subscription.hasSender && !ignoresSender) continue;
     for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayShareServer(one, subscription))) {
       const what = formatMessage(message);
       // A channel forwards endpoint broadcasts to its client or to `handle_out/3`, not to `handle_info/2`.

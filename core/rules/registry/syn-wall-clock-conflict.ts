@@ -4,9 +4,10 @@ import { calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
 import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, type FunctionClause } from '../../elixir/facts';
-import { type Expr, valueOfPair } from '../../elixir/ir';
+import { descendants, type Expr, isAtom, valueOfPair } from '../../elixir/ir';
 import { clusterRegistryModules } from '../../libraries/functions';
-import { compareVersions } from '../../libraries/versions';
+import { sameArgumentOrderSince } from '../../libraries/syn';
+import { compareVersions, isKnownToBeAtLeast } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
@@ -25,8 +26,10 @@ export default {
   triggers: { words: ['syn', 'resolve_registry_conflict'] },
 
   *check(file, context) {
-    for (const resolver of conflictResolvers(file)) for (const clause of resolver.clauses) yield* checkResolverClause(file, clause);
     const { project } = context;
+    const swapsArguments = !isKnownToBeAtLeast(project?.dependencies.get('syn'), sameArgumentOrderSince);
+    for (const { clauses } of conflictResolvers(file))
+      for (const clause of clauses) yield* checkResolverClause(file, clause, swapsArguments);
     const version = versionOf(project, 'syn');
     if (!project || (version !== undefined && compareVersions(version, '3') < 0)) return;
     const place = firstSynRegistration(file);
@@ -44,18 +47,24 @@ export default {
 
 /**
  * Returns the location of the project's custom conflict resolver. `:syn` calls only the one in its event handler module; if that module is
- * unknown, any resolver counts.
+ * unknown, or a scope has its own, any resolver counts.
  */
 function installedResolver({ code, config }: ProjectFacts): Finding['silencedBy'] {
   const settings = config.filter((entry) => entry.app === 'syn' && isInProduction(entry));
   const handlers = settings.filter(({ keys }) => keys[0] === 'event_handler').map(({ evaluated }) => textOf(evaluated));
-  const isSetInCode = code.filesWith([/set_event_handler|:syn,\s*:event_handler/]).some(({ path }) => roleOf(path) === 'production');
-  const isKnown = settings.length > 0 && !isSetInCode && !handlers.includes(undefined);
+  const isSetInCode = code.filesWith([handlerInCode]).some(({ path }) => roleOf(path) === 'production');
+  const isSetForScope = settings.some(
+    ({ keys, value }) => keys[0] === 'scopes' && [...descendants(value)].some((e) => isAtom(e, 'event_handler')),
+  );
+  const isKnown = settings.length > 0 && !isSetInCode && !isSetForScope && !handlers.includes(undefined);
   const files = code.filesWith(['resolve_registry_conflict']).filter(({ path }) => roleOf(path) !== 'test');
   const functions = isKnown ? handlers.flatMap((name = '') => code.functionsOf(name)) : files.flatMap((each) => each.functions);
   const fn = functions.find(({ name, arity }) => name === 'resolve_registry_conflict' && arity === 4);
   return fn && { message: 'This resolver replaces the default one.', path: fn.path, range: fn.places.name };
 }
+
+/** Matches code that sets the event handler of all scopes, or has one in a map, as a scope's options do. */
+const handlerInCode = /set_event_handler|:syn,\s*:event_handler|%\{[^{}]{0,200}\bevent_handler\b/;
 
 const pathIfRegistering = (file: FileFacts) => (firstSynRegistration(file) ? [file.path] : []);
 
@@ -70,13 +79,13 @@ function firstSynRegistration(file: FileFacts): Expr | undefined {
   return names.find(({ registry }) => registry === ':syn')?.at;
 }
 
-function* checkResolverClause(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
+function* checkResolverClause(file: FileFacts, clause: FunctionClause, swapsArguments: boolean): Iterable<Finding> {
   const severity = 'warning' as const;
   const answers = [...possibleResultsOf(file, clause)];
   const deciding = [...exprsDecidingResult(file, clause)];
   const own = deciding.find(differsPerNode);
   const view = own ? undefined : deciding.find(readsLocalState);
-  const time = own || view ? undefined : soleTimestampComparison(file, clause, deciding);
+  const time = own || view || !swapsArguments ? undefined : soleTimestampComparison(file, clause, deciding);
   if (own)
     yield {
       range: own.range,
@@ -100,7 +109,7 @@ function* checkResolverClause(file: FileFacts, clause: FunctionClause): Iterable
       suggestions: () => tieBreakSuggestions(file, clause, time),
     };
   const [only] = answers;
-  if (answers.length === 1 && only?.kind === 'variable' && bindingOf(file, only)?.source.from === 'parameter') {
+  if (swapsArguments && answers.length === 1 && only?.kind === 'variable' && bindingOf(file, only)?.source.from === 'parameter') {
     yield {
       range: only.range,
       severity,

@@ -1,7 +1,8 @@
 /** Suggestions for the settings of Oban's Lifeline. */
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import { descendants, type Expr } from '../../../elixir/ir';
+import { hasServiceKeys } from '../../../libraries/oban';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import { addItems, addSettingAfter, editIn } from '../../../lint/edits/lists';
@@ -16,6 +17,12 @@ function rescueAfterCode(slowest: number, asTuple = false): string {
   return minutes % 60 === 0 ? `:timer.hours(${minutes / 60})` : `:timer.minutes(${minutes})`;
 }
 
+/** Whether to write the key `lifeline:`. Oban raises if it meets a Lifeline in `plugins:`, which another environment may have. */
+export function takesLifelineKey({ dependencies, config }: ProjectFacts): boolean {
+  const listed = config.filter(isSetting('plugins')).flatMap(({ value }) => [...descendants(value)]);
+  return hasServiceKeys(dependencies.get('oban')) && !listed.some((e) => e.kind === 'alias' && e.name.endsWith('Lifeline'));
+}
+
 /** Suggests adding or enabling Lifeline. `lists` are the `plugins:` settings that may apply in production. */
 export function lifelineSuggestions(
   project: ProjectFacts,
@@ -26,19 +33,21 @@ export function lifelineSuggestions(
   const isPro = settings.some(({ keys, value }) => keys[1] === 'engine' && value.kind === 'alias' && value.name.startsWith('Oban.Pro.'));
   // 40 minutes times 1.5 gives at least the plugin's default of one hour.
   const slowest = Math.max(40 * 60_000, ...workers.map(({ timeout }) => timeout?.milliseconds ?? 0));
-  const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, rescue_after: ${rescueAfterCode(slowest)}}`;
+  const options = `rescue_after: ${rescueAfterCode(slowest)}`;
+  const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, ${options}}`;
   const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
   if (disabled) {
-    const edit = { path: disabled.path, ...replace(disabled.value.range, `[rescue_after: ${rescueAfterCode(slowest)}]`) };
+    const edit = { path: disabled.path, ...replace(disabled.value.range, `[${options}]`) };
     return suggestFix({ title: 'Enable Lifeline', caveat: 'A job that runs for longer than `rescue_after` is started again.' }, edit);
   }
   const queues = settings.find(isSetting('queues'));
-  const edits =
-    lists.length === 0
-      ? [queues && addSettingAfter(project, queues, `plugins: [${plugin}]`)]
-      : lists.flatMap(({ path, value }) =>
-          value.kind === 'list' ? [editIn(project, path, (text) => addItems(text, value, [plugin]))] : [],
-        );
+  const key = takesLifelineKey(project) ? `lifeline: ${isPro ? plugin : `[${options}]`}` : undefined;
+  const addTo = (list: ConfigEntry) => {
+    const { path, value } = list;
+    if (value.kind !== 'list') return [];
+    return [key ? addSettingAfter(project, list, key) : editIn(project, path, (text) => addItems(text, value, [plugin]))];
+  };
+  const edits = lists.length === 0 ? [queues && addSettingAfter(project, queues, key ?? `plugins: [${plugin}]`)] : lists.flatMap(addTo);
   return suggestFix(
     isPro ? 'Add DynamicLifeline' : { title: 'Add Lifeline', caveat: 'A job that runs for longer than `rescue_after` is started again.' },
     ...edits,

@@ -21,6 +21,7 @@ import { groupBy } from '../../../elixir/facts';
 import { countSteps, withSeparateBudget } from '../../../elixir/step-budget';
 import { bareFunctionNames, broadcastPattern, functionsWhere } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
+import { senderOption } from '../../../libraries/phoenix-pubsub';
 
 /**
  * The shape of a broadcast message: a tag and tuple size (2 for `{:changed, user}`, 0 for a bare atom), the event name of an
@@ -39,6 +40,7 @@ export interface Broadcast {
 export interface Subscription {
   readonly topic: string;
   readonly server: string | undefined;
+  readonly hasSender: boolean;
   readonly at: CallSite;
 }
 
@@ -86,7 +88,8 @@ export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly ValueS
     const given_ = args ? each.args.map((arg) => substituteArguments(arg, args)) : each.args;
     if (library) {
       const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknownTerm) : undefined;
-      if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { function: fn, at } };
+      const hasSender = given_.some(({ options = {} }) => senderOption.name in options);
+      if (topic !== undefined) yield { topic, server: serverOf(given_, library), hasSender, at: { function: fn, at } };
     } else if (hops > 0 && subscribeSearch(code, { function: fn, at }, hops)) {
       // Skip a callback's recursive calls: they add no further subscriptions.
       const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || summaryKeyOf(callee) !== summaryKeyOf(fn));

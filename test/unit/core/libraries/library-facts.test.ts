@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../core/elixir/extract';
-import { allowsNewerThan } from '../../../../core/libraries/versions';
+import { allowsNewerThan, isKnownToBeAtLeast } from '../../../../core/libraries/versions';
 import { isMisspelling } from '../../../../core/lint/coverage';
 import { lint } from '../../../../core/lint/linter';
 import type { Rule } from '../../../../core/lint/rule';
@@ -64,6 +64,18 @@ test('a requirement allows newer versions as in Mix', () => {
     [...allowing, ...others].filter((requirement) => allowsNewerThan(requirement, '3.5.0')),
     allowing,
   );
+});
+
+test('a version is known by the lock, or by a requirement that allows nothing older', () => {
+  const certain = ['~> 2.24', '>= 2.24.0 and < 3.0.0', '2.24.1', '~> 2.24 or ~> 3.0'];
+  const others = ['', '~> 2.18', '< 2.25.0', '!= 2.24.0', '~> 2.24 or ~> 2.18'];
+  assert.deepEqual(
+    [...certain, ...others].filter((requirement) => isKnownToBeAtLeast({ requirement }, '2.24')),
+    certain,
+  );
+  assert.equal(isKnownToBeAtLeast({ locked: '2.24.0', requirement: '~> 2.18' }, '2.24'), true);
+  assert.equal(isKnownToBeAtLeast({ locked: '2.23.1', requirement: '~> 2.24' }, '2.24'), false);
+  assert.equal(isKnownToBeAtLeast(undefined, '2.24'), false);
 });
 
 test('isMisspelling accepts typos, but not merely similar names', () => {

@@ -61,6 +61,12 @@ const ownStrategy = (body: string): Files => ({
 
 const role = (resources: string, verbs = '[get, list]') =>
   `kind: Role\nmetadata:\n  name: r\nrules:\n  - resources: ${resources}\n    verbs: ${verbs}\n---\nkind: RoleBinding\nroleRef: {kind: Role, name: r}\nsubjects: [{kind: ServiceAccount, name: shop}]\n`;
+const slicesWith = (groups: string, resources: string): Files => ({
+  ...api(', kubernetes_ip_lookup_mode: :endpoint_slices'),
+  ...podIpNameScript,
+  ...k8s(),
+  'k8s/r.yaml': role(`${resources}\n    apiGroups: ${groups}`),
+});
 const configMap = (name: string) => `kind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  RELEASE_DISTRIBUTION: name\n`;
 const flyName = '$FLY_APP_NAME@$FLY_PRIVATE_IP';
 const ipv6 = 'export ERL_AFLAGS="-proto_dist inet6_tcp"';
@@ -422,6 +428,10 @@ const cases: readonly Case[] = [
     { ...api(), ...podIpNameScript, ...k8s(), 'k8s/r.yaml': role('[endpoints]', '["get"]') },
     ['role-lacks-resource'],
   ],
+  ['a role for EndpointSlices', slicesWith('[discovery.k8s.io]', '[endpointslices]'), []],
+  ['a role for everything, and a lookup of EndpointSlices', slicesWith('["*"]', '["*"]'), []],
+  ['a role for endpoints, and a lookup of EndpointSlices', slicesWith('[""]', '[endpoints]'), ['role-lacks-resource']],
+  ['a role for EndpointSlices in the core group', slicesWith('[""]', '[endpointslices]'), ['role-lacks-resource']],
   ['no role', { ...api(), ...podIpNameScript, ...k8s() }, [], ['rbac-missing']],
   [
     'a network policy',
