@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
-import { userCacheFolder } from '../../cli/src/cache/user-folder';
+import { userCacheFolder } from '../../host/user-folder';
 import type { Environment } from '../../lab/nodes/child';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { timed, timedNetsplit } from './timed';

@@ -4,13 +4,13 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync 
 import path from 'node:path';
 import test from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import { writeFile } from '../../cli/src/files/atomic-write';
 import { rules } from '../../core/rules/index';
 import { maxQuestionsAsked } from '../../design/decide/decide';
 import type { Decision } from '../../design/decide/types';
 import { sectionsOf } from '../../design/shared/learnings';
 import { simulationModels } from '../../design/simulate/models';
 import { symptoms } from '../../doctor/symptoms';
+import { writeFile } from '../../host/atomic-write';
 import { storedAnswers } from '../support/stored-answers';
 import { bundle, directory, elapsedSource, mix, netsplit, outcomeOf, read, start, write } from './netsplit';
 import { nobody } from './unprivileged';

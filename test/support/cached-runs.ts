@@ -1,12 +1,12 @@
 /** Runs `netsplit check` in-process, with or without a disk cache. */
 import path from 'node:path';
-import { openCacheFiles } from '../../cli/src/cache/files';
 import { openCache } from '../../cli/src/cache/index';
 import { findTargets } from '../../cli/src/lint/find-targets';
 import { lintTargets } from '../../cli/src/lint/lint-targets';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
+import { openCacheFiles } from '../../host/cache-files';
 
 export interface CheckOptions {
   readonly cwd: string;

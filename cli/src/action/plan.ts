@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { digestOf } from '../../../host/cache/digest';
-import { userCacheFolder } from '../cache/user-folder';
+import { userCacheFolder } from '../../../host/user-folder';
 import { Failure } from '../failure';
 import { findBase } from './base';
 import { type CommandName, type Inputs, readInputs } from './inputs';

@@ -3,9 +3,9 @@
 import { getOrCreate } from '../../../core/text/collections';
 import { createProjectCache, type ProjectCache } from '../../../host/cache/project';
 import { emptyStoredCache } from '../../../host/cache/stored';
+import { type CacheFiles, openCacheFiles } from '../../../host/cache-files';
 import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
-import { type CacheFiles, openCacheFiles } from './files';
 
 export interface Cache {
   /** Returns the cache of the project at `root`. Pass undefined for the files outside any project. */

@@ -1,7 +1,7 @@
 import type { Encoding } from '../../../core/text/encoding';
+import { writeFile } from '../../../host/atomic-write';
 import { bytesOf, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
-import { writeFile } from './atomic-write';
 
 /** Writes a file's fixed text. Throws a `Failure` without writing if the file has changed since it was linted. */
 export function writeFixed(file: string, before: string, after: string, encoding: Encoding | undefined, cwd: string): void {

@@ -8,10 +8,10 @@ import { lineEnding } from '../../../core/text/positions';
 import type { SourceText } from '../../../core/workspace/files';
 import { agentsSection, skillMarkdown, skillPaths } from '../../../design/assistant/method';
 import { type Section, sectionsOf } from '../../../design/shared/learnings';
+import { writeFile } from '../../../host/atomic-write';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { saveSection } from '../design/knowledge-base';
 import { Failure } from '../failure';
-import { writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
 import { linkTarget } from './link-target';
 

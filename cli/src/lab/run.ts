@@ -1,7 +1,7 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
 import path from 'node:path';
+import { userCacheFolder } from '../../../host/user-folder';
 import type { LabOptions } from '../../../lab/lab';
-import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';

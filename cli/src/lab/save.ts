@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { resolveWriteTarget, writeFile } from '../files/atomic-write';
+import { resolveWriteTarget, writeFile } from '../../../host/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { writeOrFail } from '../options/output-paths';
 import type { Host } from '../terminal/host';

@@ -1,9 +1,9 @@
 /** Validates output paths up front, so that a wrong one is not discovered after a long run. */
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
+import { checkWritable, resolveWriteTarget } from '../../../host/atomic-write';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
-import { checkWritable, resolveWriteTarget } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { ParsedArguments } from './arguments';
 

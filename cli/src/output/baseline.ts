@@ -18,9 +18,9 @@ import {
   recordedPathOf,
 } from '../../../core/workspace/baseline';
 import type { Workspace } from '../../../core/workspace/workspace';
+import { writeFile } from '../../../host/atomic-write';
 import { readRegularFile, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
-import { writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
 import { outputNameByFlag, writeOrFail } from '../options/output-paths';

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import type { Severity } from '../../../core/lint/rule';
+import { writeFile } from '../../../host/atomic-write';
 import { Failure } from '../failure';
-import { writeFile } from '../files/atomic-write';
 import { type FormatName, formatNames } from '../format/formats';
 import { asFormat, choiceOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
 import { checkOutputFiles, outputNameByFlag, writeOrFail } from '../options/output-paths';

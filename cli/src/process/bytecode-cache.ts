@@ -7,7 +7,7 @@ import path from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import zlib from 'node:zlib';
 import { tryOrUndefined } from '../../../core/text/attempt';
-import { userCacheFolder } from '../cache/user-folder';
+import { userCacheFolder } from '../../../host/user-folder';
 
 export interface BytecodeEntry {
   read(): Buffer | undefined;

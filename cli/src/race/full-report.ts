@@ -3,8 +3,8 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { checksum } from '../../../core/text/checksum';
-import { removeOldest, userCacheFolder } from '../cache/user-folder';
-import { writeFile } from '../files/atomic-write';
+import { writeFile } from '../../../host/atomic-write';
+import { removeOldest, userCacheFolder } from '../../../host/user-folder';
 import type { Host } from '../terminal/host';
 
 /** Returns the file's path, or undefined if it cannot be written. Only the user can read it, since it has values of rows. */

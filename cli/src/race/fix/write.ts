@@ -1,9 +1,9 @@
 /** Writes the proven edits. They were proven together, so it writes all files or none. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { checkWritable, writeFile } from '../../../../host/atomic-write';
 import { reasonOf } from '../../../../host/disk';
 import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
-import { checkWritable, writeFile } from '../../files/atomic-write';
 
 /** Merges the proven edits per file: `before` is the text before the first edit, and `after` the text after the last. */
 export function mergeEditedFiles(fixes: readonly Fix[], withDrafts = false): readonly EditedFile[] {

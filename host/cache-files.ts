@@ -2,13 +2,12 @@
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
-import { tryOrUndefined } from '../../../core/text/attempt';
-import { digestLength, digestOf } from '../../../host/cache/digest';
-import type { StoredCache } from '../../../host/cache/stored';
-import { readRegularFile } from '../../../host/disk';
-import { writeFile } from '../files/atomic-write';
-import type { Host } from '../terminal/host';
-import { removeOldest, userCacheFolder } from './user-folder';
+import { tryOrUndefined } from '../core/text/attempt';
+import { writeFile } from './atomic-write';
+import { digestLength, digestOf } from './cache/digest';
+import type { StoredCache } from './cache/stored';
+import { readRegularFile } from './disk';
+import { type Environment, removeOldest, userCacheFolder } from './user-folder';
 
 /** No method throws: a missing, full or read-only home directory only causes cache misses. */
 export interface CacheFiles {
@@ -24,7 +23,16 @@ const maxCacheFileBytes = 256 * 1024 * 1024;
 /** Cache folders of earlier versions, which are deleted. */
 const legacyFolders = ['runs', 'summaries'];
 
-export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>): CacheFiles {
+export interface CacheOwner {
+  readonly env: Environment;
+  /** The path of the running bundle. */
+  readonly program: string;
+  /** Starts the names of the files. Owners with different prefixes neither replace nor evict each other's files. */
+  readonly prefix?: string;
+}
+
+export function openCacheFiles({ env, program, prefix = '' }: CacheOwner): CacheFiles {
+  const nameOf = (key: string): string => prefix + digestOf(key);
   let build: string | undefined;
   const checksumOf = (key: string, content: Buffer): string =>
     digestOf((build ??= digestOf(process.version, readFileSync(program))), key, content);
@@ -32,9 +40,9 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
   let written: string | undefined;
   return {
     read(key) {
-      used.add(digestOf(key));
+      used.add(nameOf(key));
       return tryOrUndefined(() => {
-        const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', digestOf(key)), digestLength + maxCacheFileBytes);
+        const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', nameOf(key)), digestLength + maxCacheFileBytes);
         if ('kind' in bytes) return undefined;
         const content = bytes.subarray(digestLength);
         return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content) : undefined;
@@ -49,7 +57,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
         if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)
           for (const former of legacyFolders) rmSync(path.join(userCacheFolder(env), former), { recursive: true, force: true });
         const folder = realpathSync(named);
-        writeFile(path.join(folder, digestOf(key)), bytes, 'anything', folder, 0o600);
+        writeFile(path.join(folder, nameOf(key)), bytes, 'anything', folder, 0o600);
         written = folder;
       } catch {
         // Ignore a failed write: the next run computes the results again.
@@ -57,7 +65,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
     },
     evict() {
       // A concurrent run may be removing the same files.
-      tryOrUndefined(() => written !== undefined && removeOldest(written, new RegExp(`^[0-9a-f]{${digestLength}}$`), used));
+      tryOrUndefined(() => written !== undefined && removeOldest(written, new RegExp(`^${prefix}[0-9a-f]{${digestLength}}$`), used));
     },
   };
 }

@@ -1,8 +1,9 @@
-/** The user's cache folder, which `check` and the lab share. */
+/** The user's cache folder, which `check`, the language server and the lab share. */
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import type { Host } from '../terminal/host';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Eviction keeps this many of the newest cache files of one kind, and any older ones in use. */
 const maxEntries = 32;
@@ -15,7 +16,7 @@ export function removeOldest(folder: string, names: RegExp, inUse: ReadonlySet<s
 }
 
 /** Returns Netsplit's folder in the platform's cache directory. */
-export function userCacheFolder(env: Host['env']): string {
+export function userCacheFolder(env: Environment): string {
   if (env.XDG_CACHE_HOME && path.isAbsolute(env.XDG_CACHE_HOME)) return path.join(env.XDG_CACHE_HOME, 'netsplit');
   if (process.platform === 'win32' && env.LOCALAPPDATA) return path.join(env.LOCALAPPDATA, 'netsplit');
   return path.join(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache', 'netsplit');

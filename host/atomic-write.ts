@@ -18,9 +18,9 @@ import {
   writeSync,
 } from 'node:fs';
 import path from 'node:path';
-import { tryOrUndefined } from '../../../core/text/attempt';
-import { readRegularFile } from '../../../host/disk';
-import { isWithin, selfAndAncestors } from '../../../host/paths';
+import { tryOrUndefined } from '../core/text/attempt';
+import { readRegularFile } from './disk';
+import { isWithin, selfAndAncestors } from './paths';
 
 /** The precondition of a write: the file has exactly these bytes, does not exist (`'nothing'`), or is not checked (`'anything'`). */
 export type ExpectedContent = Buffer | 'nothing' | 'anything';
