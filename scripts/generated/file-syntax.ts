@@ -9,10 +9,9 @@ import { root } from '../root';
 
 export function fileSyntaxSource(): string {
   const scenarios = Object.entries(drillScenarios).map(([name, meaning]) => `- \`:${name.replaceAll('-', '_')}\`: ${meaning}`);
-  const race = ['# Race files', example('race', 'Keep it'), withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
+  const race = ['# Race files', withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
   const drill = [
     '# Drill files',
-    example('drill', 'Fix it and keep it'),
     withFlagHelp(section('drill-reference', 'Drill files'), drillFlags),
     'In a deploy, a call can be for one version:',
     example('drill-reference', 'Deploys'),
