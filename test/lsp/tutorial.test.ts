@@ -48,8 +48,8 @@ test("the wizard finds the tutorial's use case, and recommends a cache only if a
   );
   const [first] = offeredKinds(fromTutorial(/type `(\w+)`/));
   assert.deepEqual([first?.text, first?.id], [fromTutorial(/pick \*([^*]+)\*/), fromTutorial(/--kind (\w+)/)]);
-  assert.equal(decide({ kind: 'revocation' }).recommended?.option, 'postgres');
-  assert.equal(decide({ kind: 'revocation', late: 'seconds' }).recommended?.option, 'pubsub-cache');
+  assert.equal(decide({ kind: 'configuration', late: 'now' }).recommended?.option, 'postgres');
+  assert.equal(decide({ kind: 'configuration', late: 'seconds' }).recommended?.option, 'pubsub-cache');
 });
 
 test("the tutorial's change applies to the example, and no rule reports it", async (t) => {
