@@ -6,7 +6,7 @@ import { root } from '../root';
 import { corpusFolder, readTsv, type TsvRow, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const findings = readTsv('small-findings.tsv');
+  const findings = readTsv('ordinary-findings.tsv');
   const planted = readScore(corpusFolder).filter(({ rule }) => rule === 'planted');
   const figures: Readonly<Record<string, string | number>> = {
     warnings: verdictCells(findings.filter(({ severity }) => severity !== 'info')),

@@ -15,6 +15,7 @@ const labelTables = [
   'clustered-findings.tsv',
   'recent-findings.tsv',
   'small-findings.tsv',
+  'ordinary-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

@@ -70,23 +70,19 @@ test('prose wraps at 120 columns, not counting the targets of links', () => {
 
 test('the README and the extension’s page have the figures of the quality page', () => {
   const quality = proseOf('docs/rules/quality.md');
-  const countsIn = (label: string) =>
-    quality
-      .split('\n')
-      .find((row) => row.startsWith(`| ${label} |`))
-      ?.slice(label.length + 3)
-      .match(/(?<= )\d+(?=[ ,])/g) ?? [];
-  const [found, bugs] = countsIn('New public bugs');
-  const [edits, good] = countsIn('Edits');
-  const [runs, right, , harmful] = countsIn('Three designs in each of 14 mostly small applications');
-  const [harderRuns, harderRight, , harderHarmful] = countsIn('Raft or a cart in ten applications, a harder sample');
-  const [range = 'a range'] = /\d+ to \d+ %/.exec(quality) ?? [];
-  const readme = proseOf('README.md').replace(/\s+/g, ' ');
-  const wizard = [
-    `${right} of ${runs}`,
-    `right and ${harmful} harmful;`,
-    `${harderRight} of ${harderRuns} were right and ${harderHarmful} harmful`,
-  ];
-  for (const figures of [`${found} of ${bugs}`, range, `${good} of ${edits}`, ...wizard]) assert.ok(readme.includes(figures), figures);
-  assert.ok(proseOf('client/extension-page.md').includes(range), range);
+  const cellsIn = (label: string) =>
+    (quality.split('\n').find((row) => row.startsWith(`| ${label} |`)) ?? assert.fail(label)).split(/ ?\| ?/).slice(2, -1);
+  const [wrong] = /\d+ of \d+(?= errors and warnings were wrong)/.exec(quality) ?? assert.fail();
+  const [edits, , , harmful] = cellsIn('Edits');
+  const [, runs, right] = cellsIn('Raft or a cart in ten applications');
+  const [faulty] = /\d+ of \d+(?= were\s+faulty)/.exec(quality) ?? assert.fail();
+  const figures = [...proseOf('README.md').matchAll(/\[(\d+ of \d+)\]\(docs\/rules\/quality\.md#([\w-]+)\)/g)];
+  assert.deepEqual(Object.fromEntries(figures.map(([, figure, section]) => [section, figure])), {
+    precision: wrong,
+    recall: cellsIn('Public bugs of all blind samples').at(-1),
+    'fixes-and-suggestions': `${harmful} of ${edits}`,
+    'generated-code': faulty,
+    'the-wizard-in-an-application': `${right} of ${runs}`,
+  });
+  assert.ok(proseOf('client/extension-page.md').includes(wrong), wrong);
 });
