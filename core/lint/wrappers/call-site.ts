@@ -7,6 +7,7 @@ import { attributeValueOf } from '../../analysis/values/evaluation/attributes';
 import { isLogging } from '../../analysis/values/logging';
 import { type FileFacts, type FunctionDef, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, calledName, containsKind, descendants, type Expr, isVariable, statementsOf } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
 import { contains, indentationAt, type Range } from '../../text/positions';
 
 /** A piece of inlined code: either literal text from the wrapper, or the index of the call argument to insert. */
@@ -28,7 +29,7 @@ export interface CallSite extends WrapperDefinition {
   readonly parameters: readonly string[];
   /** Whether the wrapper has a guard or a pattern that different arguments might not match. */
   readonly isGuarded: boolean;
-  /** Whether `code` can permanently replace the call: the wrapper is in the same module, and has no guard, logging or decorator. */
+  /** Whether `code` can permanently replace the call: the wrapper is local or a bare getter, without guard, logging or decorator. */
   readonly isReplaceable: boolean;
 }
 
@@ -71,9 +72,13 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: WrapperDe
   const isGuarded = clause.guard !== undefined || clause.patterns.some(({ kind }) => kind !== 'variable');
   const doesMore =
     statementsOf(clause.body).some(isLogging) || ['decorate', 'decorate_all'].some((name) => def.module.attributes.has(name));
-  const isReplaceable = isLocal && !isGuarded && !doesMore;
+  const isReplaceable = (isLocal || isBareGetter(result)) && !isGuarded && !doesMore;
   return { home, def, call, result, pieces, code, parameters, isGuarded, isReplaceable };
 }
+
+/** Whether `e` is all that Phoenix generates for a getter, `Repo.get!(Item, id)`. A copy in another module duplicates no logic. */
+const isBareGetter = (e: Expr): boolean =>
+  e.kind === 'call' && libraryFunctionOf(e)?.oneRow === true && e.args.every(({ kind }) => kind === 'alias' || kind === 'variable');
 
 /**
  * Returns the wrapper's only statement apart from logging, or `value` in `result = value; log; result`. The logging may only `inspect` the

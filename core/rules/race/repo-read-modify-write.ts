@@ -4,7 +4,7 @@ import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
-import { calledModuleOf, type Expr } from '../../elixir/ir';
+import { type Call, calledModuleOf, type Expr } from '../../elixir/ir';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { followsStoredCheck, isDecidedByCaller } from './analysis/deciding-checks';
 import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
@@ -12,13 +12,14 @@ import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
 import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
 import { fieldUpdates, isSpendable, mapUpdates, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
+import { type Flag, followsStaleFlag } from './analysis/stale-flags';
 import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
 import { scopeAround } from './edits/locking/scope';
 import { isValidatedDebit } from './edits/locking/validated-debit';
 import { relyingOnEcto } from './edits/repo-functions';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
-import { rowLockSuggestions } from './edits/row-lock';
+import { locksFlag, rowLockSuggestions } from './edits/row-lock';
 
 const spendableFieldSource = String.raw`\w{0,30}(?:${spendableWords.join('|')})\w{0,30}`;
 
@@ -63,18 +64,25 @@ export default {
             !hasRepoFunction(code, file, calledModuleOf(update) ?? '', 'update_all', 2)
               ? []
               : relyingOnEcto(scopeAround(file, project), file, [update], increments);
-          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, field, guarded: checks }) : [];
+          const use = { row, update, read, field, guarded: checks };
+          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, use) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
           const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
           // `start` is where the atomic part begins. With a deciding check before it, only a run can tell whether the edit is right.
-          const leavesCheckOutside = (start: Expr): boolean => {
+          const leavesCheckOutside = (start: Expr, isLock: boolean): boolean => {
             if (checks.length === 0 && !losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
             // The edit includes this function's own check of the field.
             const rechecked = checks.length > 0 || isValidatedDebit(scopeAround(file, project), file, first) ? field : undefined;
-            return followsStoredCheck(code, file, start, rechecked) || isDecidedByCaller(code, file, update, rechecked);
+            const isCovered = (flag: Flag, setter: Call) =>
+              flag.field === rechecked || (isLock && locksFlag(file, project, use, flag, setter));
+            return (
+              followsStoredCheck(code, file, start, rechecked) ||
+              isDecidedByCaller(code, file, update, rechecked) ||
+              followsStaleFlag(code, [update, file], isCovered)
+            );
           };
           const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>
-            edits.map((each) => (leavesCheckOutside(start) ? { ...each, class: 'lab' } : each));
+            edits.map((each) => (leavesCheckOutside(start, edits === locks) ? { ...each, class: 'lab' } : each));
           return [...(losesChanges ? [] : offered(safe, update)), ...offered(locks, read ?? update)];
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),

@@ -64,7 +64,7 @@ interface Write {
 }
 
 /** Recognizes `column: value`, and calls such as `put_change(changeset, :column, value)`. */
-function assignmentAt(e: Expr): Pick<Write, 'column' | 'value'> | undefined {
+export function assignmentAt(e: Expr): Pick<Write, 'column' | 'value'> | undefined {
   const isSetter = e.kind === 'call' && isOneOf(e.name, 'put', 'put_change', 'force_change');
   const [key, value] = e.kind === 'pair' ? [e.key, e.value] : isSetter ? e.args.slice(1) : [];
   const column = key?.kind === 'atom' ? key.value : key && stringValue(key);

@@ -112,7 +112,7 @@ function baseOf(e: Expr): Expr | undefined {
 }
 
 /** The values that any callback or plug of the file assigns to a key. */
-const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
+export const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
   file.exprs.flatMap((e) => {
     if (e.kind !== 'call' || !/^(?:assign|assign_new|update)$/.test(e.name)) return [];
     const value = isAtom(e.args[1], key) ? e.args[2] : keywordValue(e.args[1], key);

@@ -10,7 +10,15 @@ import { rowReadEffects } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
-import { calledFunction, definitionOf, dependenciesOf, resultsOf, resultsOfFunction, sameValue } from '../../../analysis/values/data-flow';
+import {
+  branchEndsOf,
+  calledFunction,
+  definitionOf,
+  dependenciesOf,
+  resultsOf,
+  resultsOfFunction,
+  sameValue,
+} from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
@@ -90,8 +98,8 @@ export function mapUpdates(file: FileFacts, project: ProjectFacts | undefined) {
  * Whether the call passes a sum on a spendable field, as in `Accounts.update(user, %{balance: user.balance - price})`. `+ 1` is excluded as
  * a mere counter.
  */
-const passesSpendableSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
-  (given ? [given, ...entriesOf(file, resolveUpToLoad(file, given)).map(({ value }) => value)] : []).some((written) => {
+const passesSpendableSum = (file: FileFacts, { args }: Call): boolean =>
+  collect(args.slice(1), (given) => [given, ...entriesOf(file, resolveUpToLoad(file, given)).map(({ value }) => value)]).some((written) => {
     const e = resolveUpToLoad(file, written);
     const isCount = e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer' && e.right.value === 1;
     return !isCount && addendsOf(file, e).some(({ field }) => isSpendable({ field, isMoney: false }));
@@ -244,7 +252,9 @@ function fieldChangeTraceParts(route: string, key: Expr, value: Expr | undefined
  * Returns the fields used in an arithmetic expression: `balance` for `account.balance + amount` or `Decimal.add(account.balance, amount)`.
  */
 function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly row: Expr | undefined })[] {
-  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.flatMap((arg) => addendsOf(file, resolveUpToLoad(file, arg)));
+  // A clamped sum is one of several values.
+  const choices = e.kind === 'call' && /^(?:max|min)$/.test(e.name) ? e.args : branchEndsOf(e);
+  if (choices) return choices.flatMap((choice) => addendsOf(file, resolveUpToLoad(file, choice)));
   const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
   if (!isMoney && !(e.kind === 'binary' && /^[-+*/]$/.test(e.operator))) return [];
   return [...descendants(e)].flatMap((part) => {

@@ -3,17 +3,19 @@
 import { defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { type Binding, bindingCreatedBy, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import {
   bodiesOf,
   calledFunction,
   definitionOf,
   dependenciesInFileOf,
+  dependenciesOf,
   precedes,
   reachedFrom,
   resultsOf,
+  sameValue,
 } from '../../../analysis/values/data-flow';
-import { type FileFacts, type FunctionDef, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionDef, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import {
   type Call,
   calledModuleOf,
@@ -33,8 +35,10 @@ import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepoCall, readsOneRow, sendsHttpResponse } from '../analysis/commits';
 import { databaseOf, type LockMode, lockModeOf } from '../analysis/repos';
+import { fieldOf } from '../analysis/row-checks';
 import { maySetFieldInMemory } from '../analysis/row-history';
 import { fieldUpdates } from '../analysis/row-updates';
+import type { Flag } from '../analysis/stale-flags';
 import { schemaOfRow } from './ecto-query';
 import { hasEffect, hasExternalEffect, isTransaction, transactionAround } from './locking/effects';
 import { risksOf, slowCallIn } from './locking/hazards';
@@ -74,7 +78,8 @@ const effectSearchDepth = 8;
  * Suggests locking the row in a transaction. No run proves this edit, so any doubt that `race --fix` would mention rules it out. Empty for
  * databases without `FOR UPDATE`.
  */
-export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
+export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, given: RowUse): readonly Suggestion[] {
+  const use = withNamedAssign(file, given);
   const { row, update } = use;
   const source = lockableSourceOf(file, use);
   const [database, clause] = [source && databaseOf(file, project, source.repo), functionClauseOf(file, update)?.clause];
@@ -117,6 +122,36 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const edits = [...(inQuery?.directives ?? []), ...built.edits, ...(reload?.edits ?? [])];
   const trusted = read || !usesEctoRepo(scene, module) ? [repo] : [];
   return relyingOnEcto(scene, file, trusted, suggestFix(caveat ? { title, caveat } : title, ...edits));
+}
+
+/** Whether the lock covers a flag: it is tested on the locked row, and `setter` sets it before the lock is released. */
+export function locksFlag(file: FileFacts, project: ProjectFacts | undefined, given: RowUse, { field, test }: Flag, setter: Call): boolean {
+  const use = withNamedAssign(file, given);
+  const { row, update, read } = use;
+  if (file.byId[test.id] !== test || !usesVariable(file, test, row)) return false;
+  if (!read) return setter === update && fieldsInConflict(file, project, use).includes(field);
+  const section = criticalStatementsOf(file, [read, update]);
+  return section !== undefined && file.byId[setter.id] === setter && contains(section.range, setter.range);
+}
+
+const usesVariable = (file: FileFacts, e: Expr, variable: Expr): boolean =>
+  variable.kind === 'variable' && [...dependenciesOf(file, e)].some((part) => bindingOf(file, part) === bindingOf(file, variable));
+
+const isAssign = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'field' && (fieldOf(file, e.subject) === 'assigns' || isAssign(file, e.subject));
+
+/**
+ * After `item = socket.assigns.item`, makes the variable the row, since it can be reloaded. The assign itself stays stale, so the update
+ * and its checks must read the row only through that variable.
+ */
+function withNamedAssign(file: FileFacts, use: RowUse): RowUse {
+  const { row, update, guarded = [] } = use;
+  const [match, clause] = [parentOf(file, row), functionClauseOf(file, update)];
+  const binding = isAssign(file, row) && match?.kind === 'match' ? bindingCreatedBy(file, match.pattern) : undefined;
+  const [named] = binding ? cachedUsesOf(binding, file) : [];
+  if (!named || !clause || !guarded.every((test) => usesVariable(file, test, named))) return use;
+  const isStaleRead = (e: Expr) => e !== row && e.kind === 'field' && precedes(file, e, update) && sameValue(file, e, row);
+  return exprsIn(file, clause).some(isStaleRead) ? use : { ...use, row: named };
 }
 
 interface RowSource {

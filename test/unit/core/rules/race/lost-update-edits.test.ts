@@ -1,0 +1,153 @@
+/** Which lost updates get an edit without a run, in code as Phoenix generates it. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { lint } from '../../../../../core/lint/linter';
+import { outcomeOfSuggestion, refusalText, suggestionContextOf } from '../../../../support/suggestions';
+
+const module = (name: string, body: string) => `defmodule Shop.${name} do\n${body}\nend\n`;
+
+const schema = module(
+  'Member',
+  `use Ecto.Schema
+  import Ecto.Changeset
+
+  schema "members" do
+    field :credits, :integer
+    field :welcomed, :boolean
+    field :active, :boolean
+  end
+
+  def changeset(member, attrs), do: cast(member, attrs, [:credits, :welcomed, :active])
+  def new?(%{welcomed: false}), do: true
+  def new?(_member), do: false
+  def check(member), do: if(member.welcomed, do: :error, else: :ok)
+  def ensure_new!(member), do: if(member.welcomed, do: raise("welcomed"))`,
+);
+
+const generated = {
+  get: 'def get_member!(id), do: Repo.get!(Member, id)',
+  update: 'def update_member(%Member{} = member, attrs) do\nmember\n|> Member.changeset(attrs)\n|> Repo.update()\nend',
+  mark: 'def mark(member), do: Repo.update_all(from(m in Member, where: m.id == ^member.id), set: [welcomed: true])',
+};
+
+/** Returns the module after each edit that is offered for its one lost update. `context` replaces functions of the generated context. */
+function editsOf(functions: string, context: Partial<typeof generated> = {}): readonly string[] {
+  const aliases = 'import Ecto.Query\nalias Shop.{Member, Members, Repo}';
+  const project = {
+    'mix.exs': module('MixProject', 'def project, do: [app: :shop, deps: [{:ecto, "~> 3.13"}]]'),
+    'lib/repo.ex': module('Repo', 'use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres'),
+    'lib/member.ex': schema,
+    'lib/members.ex': module('Members', [aliases, ...Object.values({ ...generated, ...context })].join('\n')),
+  };
+  const text = module('MemberLive', `use Phoenix.LiveView\n${aliases}\n${functions}`);
+  const setting = suggestionContextOf({ project }, text);
+  const file = setting.options.context.project?.sources.at(setting.path)?.facts() ?? assert.fail();
+  const [finding, other] = lint(file, setting.options).findings.filter(({ rule }) => rule.id === 'repo-read-modify-write');
+  assert.ok(finding && !other, `one finding in\n${functions}`);
+  const offered = (finding.suggestions?.() ?? []).filter((each) => each.class !== 'lab');
+  return offered.map((suggestion) => {
+    const outcome = outcomeOfSuggestion(suggestion, setting);
+    return 'files' in outcome ? (outcome.files[setting.path] ?? '') : assert.fail(refusalText(outcome));
+  });
+}
+
+const event = (body: string, more = '') => `def handle_event("go", %{"id" => id}, socket) do\n${body}\n{:noreply, socket}\nend\n${more}`;
+const fromAssigns = (body: string, more = '') => event(`member = socket.assigns.member\n${body}`, more);
+const fromGetter = (body: string) => event(`member = Members.get_member!(id)\n${body}`);
+const add = '{:ok, _} = Members.update_member(member, %{credits: member.credits + 10})';
+const addBare = 'Repo.update!(Ecto.Changeset.change(member, credits: member.credits + 10))';
+const mark = '{:ok, _} = Members.update_member(member, %{welcomed: true})';
+
+test('a generated getter is replaced by a locked read, and the update function is still called', () => {
+  const [edited = ''] = editsOf(fromGetter(add));
+  assert.match(edited, /Repo\.get!\(lock\((?:Shop\.)?Member, "FOR NO KEY UPDATE"\), id\)\s+Members\.update_member\(member,/);
+});
+
+test('a getter with logic of its own is not copied out of its context', () => {
+  for (const body of ['Repo.get_by!(Member, id: id, active: true)', 'Repo.get!(visible(Member), id)', 'Shop.Replica.Repo.get!(Member, id)'])
+    assert.deepEqual(editsOf(fromGetter(add), { get: `def get_member!(id), do: ${body}` }), [], body);
+});
+
+test('an update function that broadcasts gets no lock around it', () => {
+  const update = `def update_member(%Member{} = member, attrs) do
+    with {:ok, member} <- member |> Member.changeset(attrs) |> Repo.update() do
+      Phoenix.PubSub.broadcast(Shop.PubSub, "members", {:updated, member})
+      {:ok, member}
+    end
+  end`;
+  for (const code of [fromGetter(add), fromAssigns(add)]) assert.deepEqual(editsOf(code, { update }), [], code);
+});
+
+test('a variable that holds an assign is reloaded', () => {
+  const reads = ['member = socket.assigns.member', 'member = socket.assigns.current_scope.member', '%{member: member} = socket.assigns'];
+  for (const read of reads) assert.match(editsOf(event(`${read}\n${add}`))[0] ?? '', /member = lock_row!\(member, \[:credits\]\)/, read);
+});
+
+test('the variable is not reloaded if the sum or its check reads the assigns', () => {
+  for (const body of [
+    '{:ok, _} = Members.update_member(member, %{credits: socket.assigns.member.credits + 10})',
+    `if socket.assigns.member.credits < 100 do\n${add}\nend`,
+    `if socket.assigns.credits < 100 do\n${add}\nend`,
+  ])
+    assert.deepEqual(editsOf(fromAssigns(body)), [], body);
+});
+
+test('a sum that is clamped in a branch is reported, and locked', () => {
+  for (const clamp of ['max(left, 0)', 'if(left < 0, do: 0, else: left)', 'cond do\nleft < 0 -> 0\ntrue -> left\nend']) {
+    const body = `left = member.credits - 10\nleft = ${clamp}\n{:ok, _} = Members.update_member(member, %{credits: left})`;
+    assert.match(editsOf(fromGetter(body))[0] ?? '', /FOR NO KEY UPDATE.*left = member\.credits - 10/s, clamp);
+  }
+});
+
+const flagTests = [
+  (step: string) => `unless member.welcomed do\n${step}\nend`,
+  (step: string) => `done = member.welcomed\nif done == false do\n${step}\nend`,
+  (step: string) => `case member do\n%{welcomed: false} ->\n${step}\n_ -> :ok\nend`,
+  (step: string) => `if Member.new?(member) do\n${step}\nend`,
+  (step: string) => `with :ok <- Member.check(member) do\n${step}\nend`,
+  (step: string) => `if member.welcomed, do: raise("welcomed")\n${step}`,
+  (step: string) => `Member.ensure_new!(member)\n${step}`,
+  (step: string) => `%{welcomed: false} = member\n${step}`,
+];
+
+test('no edit is offered behind a stale flag that another write sets', () => {
+  for (const behind of flagTests)
+    for (const step of [`${add}\n${mark}`, `${addBare}\nMembers.mark(member)`, `${mark}\n${addBare}`])
+      assert.deepEqual(editsOf(fromAssigns(behind(step))), [], behind(step));
+});
+
+test('a flag that the step does not set withholds no edit', () => {
+  const other = '{:ok, _} = Members.update_member(member, %{active: true})';
+  for (const behind of flagTests)
+    for (const step of [addBare, `${addBare}\n${other}`, `${addBare}\nsend(self(), %{welcomed: true})`])
+      assert.notDeepEqual(editsOf(fromAssigns(behind(step))), [], behind(step));
+});
+
+test('the flag may be tested or set by a caller, or belong to another struct', () => {
+  const grant = (head: string, body: string) => `defp grant(${head}) do\n${body}\nend`;
+  for (const code of [
+    fromAssigns(`unless member.welcomed do\ngrant(member)\n${mark}\nend`, grant('member', addBare)),
+    fromAssigns('unless member.welcomed, do: grant(member)', grant('member', `${addBare}\n${mark}`)),
+    fromAssigns(`grant(member)\n${mark}`, grant('member', `unless member.welcomed do\n${addBare}\nend`)),
+    fromAssigns('grant(member)', grant('%Member{welcomed: false} = member', `${addBare}\n${mark}`)),
+    fromGetter(`friend = socket.assigns.friend\nunless friend.welcomed do\n${add}\nMembers.mark(friend)\nend`),
+  ])
+    assert.deepEqual(editsOf(code), [], code);
+});
+
+test('the flag may have been copied into an assign', () => {
+  const mount = (value: string) => `def mount(%{"id" => id}, _, socket) do
+    member = Members.get_member!(id)
+    {:ok, assign(socket, member: member, open: ${value})}
+  end`;
+  const step = `if socket.assigns.open do\n${add}\n${mark}\nend`;
+  assert.deepEqual(editsOf(fromAssigns(step, mount('not member.welcomed'))), []);
+  assert.notDeepEqual(editsOf(fromAssigns(step, mount('member.active'))), []);
+});
+
+test('a lock is offered if the flag is read, tested and set under it', () => {
+  const both = 'unless member.welcomed do\n{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})\nend';
+  assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
+  assert.match(editsOf(fromGetter(`unless member.welcomed do\n${addBare}\nMembers.mark(member)\nend`))[0] ?? '', /FOR NO KEY UPDATE/);
+  assert.deepEqual(editsOf(fromGetter(`Member.ensure_new!(member)\n${addBare}\nMembers.mark(member)`)), []);
+});
