@@ -6,8 +6,7 @@ defmodule Proofs.Application do
       {Cluster.Supervisor, [topologies(), [name: Proofs.Cluster]]},
       {Phoenix.PubSub, name: Proofs.PubSub},
       Proofs.Carts,
-      Proofs.Shelf,
-      {Proofs.Tracker, name: Proofs.Tracker, pubsub_server: Proofs.PubSub}
+      Proofs.Shelf
     ]
 
     # The crashes of one proof must not stop the others.

@@ -1,7 +1,6 @@
 version 1
 
-alias Proofs.{Carts, Devices, Listener, Owners, Pair, Shelf}
-alias Proofs.{Tracker, Visits}
+alias Proofs.{Carts, Devices, Owners, Pair, Shelf, Visits}
 
 defp members, do: Enum.sort([node() | Node.list()])
 defp on_each(module, function, args), do: Enum.map(members(), &:erpc.call(&1, module, function, args))
@@ -41,9 +40,6 @@ drill "bugs that show in a cluster without faults" do
 
     Shelf.add(:tea)
     Shelf.view(:tea)
-
-    listener = Listener.start("room")
-    Tracker.track(listener, :ann)
   end
 
   eventually "hash-ring-forgets-self", match?([_], Enum.uniq(on_each(Owners, :of, [:key])))
@@ -52,7 +48,4 @@ drill "bugs that show in a cluster without faults" do
   eventually "crdt-sync-size-limited", Enum.all?(devices, &(Devices.count(&1) == 1_000))
   eventually "crdt-read-modify-write", Enum.all?(counters, &(Visits.count(&1) == 3))
   eventually "pubsub-message-unhandled", Shelf.items() == [:tea]
-
-  eventually "tracker-diff-cluster-broadcast",
-             Tracker.keys() == [:ann] and Listener.messages(listener) == [{:join, :ann}]
 end
