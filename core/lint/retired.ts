@@ -44,6 +44,15 @@ export const retiredRules: readonly RetiredRule[] = [
       'A timeout means that no reply arrived. The function may still have run, so a retry can apply it twice. Send an idempotency key with the request.',
   },
   {
+    id: 'job-inserted-at-every-boot',
+    summary: 'Every node inserts the same Oban job at startup.',
+    category: 'consistency',
+    reason:
+      'None of its findings in real projects needed a change, and its advice could drop a job that each start needs. No rule replaces it.',
+    rationale:
+      'All nodes share one queue, so a job that is inserted during startup runs once for each start of a node. That is often intended. Make it `unique:` only if no start depends on its own run.',
+  },
+  {
     id: 'node-list-random-empty',
     summary: 'A node is picked from `Node.list/0`, which may be empty.',
     category: 'availability',

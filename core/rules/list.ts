@@ -45,7 +45,6 @@ export { default as crdtOneWayNeighbours } from './crdt/crdt-one-way-neighbours'
 export { default as crdtReadModifyWrite } from './crdt/crdt-read-modify-write';
 export { default as crdtSyncSizeLimited } from './crdt/crdt-sync-size-limited';
 export { default as jobInsertedAfterCommit } from './jobs/job-inserted-after-commit';
-export { default as jobInsertedAtEveryBoot } from './jobs/job-inserted-at-every-boot';
 export { default as migrationWithoutLock } from './jobs/migration-without-lock';
 export { default as obanCrontabOnSomeNodes } from './jobs/oban-crontab-on-some-nodes';
 export { default as obanNotifierBehindPooler } from './jobs/oban-notifier-behind-pooler';

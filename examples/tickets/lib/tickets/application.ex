@@ -22,10 +22,6 @@ defmodule Tickets.Application do
       {Phoenix.PubSub, name: Tickets.PubSub}
     ]
 
-    with {:ok, supervisor} <- Supervisor.start_link(children, strategy: :one_for_one) do
-      # Prices may have changed while we were away.
-      Oban.insert!(Tickets.Reprice.new(%{}))
-      {:ok, supervisor}
-    end
+    Supervisor.start_link(children, strategy: :one_for_one)
   end
 end
