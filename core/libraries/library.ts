@@ -174,8 +174,6 @@ export interface LibraryFunction {
   readonly topic?: number;
   /** Whether subscribers receive a struct whose `event` field is the `value` argument. */
   readonly isEvent?: true;
-  /** The function in the same module that broadcasts only on the local node. */
-  readonly locally?: string;
 
   /** The arguments of a registration: the name, the process (absent if it is the caller), and the conflict resolver. */
   readonly name?: number;

@@ -29,8 +29,8 @@ export const pubsub: Library = {
 };
 
 export const functions: LibraryFunctionTable = [
-  ['Phoenix.PubSub', 'tells all nodes', 'broadcast', { topic: 1, value: 2, locally: 'local_broadcast' }],
-  ['Phoenix.PubSub', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, locally: 'local_broadcast_from' }],
+  ['Phoenix.PubSub', 'tells all nodes', 'broadcast', { topic: 1, value: 2 }],
+  ['Phoenix.PubSub', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3 }],
   ['Phoenix.PubSub', 'tells one node', 'direct_broadcast', { value: 3, leaves: 'is broadcast to other nodes' }],
   ['Phoenix.PubSub', 'listens', 'subscribe', { topic: 1 }],
   ['Phoenix.PubSub', 'stops listening', 'unsubscribe'],

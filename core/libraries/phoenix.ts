@@ -5,10 +5,10 @@
 import type { Behaviours, LibraryFunctionTable, Packages } from './library';
 
 export const functions: LibraryFunctionTable = [
-  ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast', { topic: 1, value: 2, isEvent: true, locally: 'local_broadcast' }],
-  ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, isEvent: true, locally: 'local_broadcast_from' }],
-  ['Phoenix.Endpoint', 'tells all nodes', 'broadcast', { topic: 0, value: 1, isEvent: true, locally: 'local_broadcast' }],
-  ['Phoenix.Endpoint', 'tells all nodes', 'broadcast_from', { topic: 1, value: 2, isEvent: true, locally: 'local_broadcast_from' }],
+  ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast', { topic: 1, value: 2, isEvent: true }],
+  ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, isEvent: true }],
+  ['Phoenix.Endpoint', 'tells all nodes', 'broadcast', { topic: 0, value: 1, isEvent: true }],
+  ['Phoenix.Endpoint', 'tells all nodes', 'broadcast_from', { topic: 1, value: 2, isEvent: true }],
   ['Phoenix.Endpoint', 'listens', 'subscribe', { topic: 0 }],
   ['Phoenix.Token', 'finds processes', 'verify decrypt'],
   ['Phoenix.Presence', 'writes store', 'track update', { value: 2, leaves: 'is replicated to other nodes' }],

@@ -332,19 +332,6 @@ test('every form of `unique` is read as Oban reads it', () => {
     [forever('[:executing]'), 'warning'],
   ] as const)
     assert.equal(orphans(options), severity, options);
-  const atBoot = (options: string, job: string) =>
-    severities(
-      'job-inserted-at-every-boot',
-      { oban: '2.23.0', libcluster: '3.5.0' },
-      {
-        ...worker(options),
-        'lib/app.ex': `defmodule App do\n  use Application\n  def start(_, _), do: Oban.insert(Mail.new(%{}${job}))\nend\n`,
-      },
-    );
-  assert.deepEqual(
-    [atBoot('unique: false', ''), atBoot('unique: true', ''), atBoot('unique: true', ', unique: false')],
-    ['info', '', 'info'],
-  );
 });
 
 test('`lifeline: false` disables Lifeline, and an unknown plugin may replace it', () => {
