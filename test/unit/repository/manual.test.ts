@@ -82,7 +82,7 @@ test('the README and the extension’s page have the figures of the quality page
     recall: cellsIn('Public bugs of all blind samples').at(-1),
     'fixes-and-suggestions': `${harmful} of ${edits}`,
     'generated-code': faulty,
-    'the-wizard-in-an-application': `${right} of ${runs}`,
+    'the-wizard-in-an-application': `${Number(runs) - Number(right)} of ${runs}`,
   });
   assert.ok(proseOf('client/extension-page.md').includes(wrong), wrong);
 });
