@@ -5,6 +5,9 @@ import type { ResultClass } from './result';
 /** The label of the VM that runs the script, which is not a member of the cluster. */
 export const scriptLabel = 'script';
 
+/** The text of the `step` event with which a script starts. */
+export const scriptStartStep = 'the steps begin';
+
 /** An `on` that takes this long is named in the report. */
 export const slowCallMs = 1000;
 

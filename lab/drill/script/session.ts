@@ -2,7 +2,7 @@
 import { mask } from '../../../core/text/mask';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillOutline, Label } from '../../history/drill';
-import { slowCallMs } from '../../history/script';
+import { scriptStartStep, slowCallMs } from '../../history/script';
 import type { LabNode } from '../../nodes/node';
 import { AgentError, TimeoutError } from '../../nodes/vm';
 import { outcomeText } from '../../oracles/drill/script';
@@ -59,7 +59,7 @@ export class ScriptSession {
       this.#fail = reject;
     });
     this.#listenTo(host);
-    this.stage.step('the steps begin');
+    this.stage.step(scriptStartStep);
     host
       .call(runScript, { waitMs: Math.max(defaultWaitUntilMs, history.settle.ms) }, this.script.timeoutMs)
       .then(this.#end, (error) => this.#end(this.#interruption(error)));

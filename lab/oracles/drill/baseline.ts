@@ -35,7 +35,9 @@ export interface Baseline {
    * The views that have had more than one member in some cluster, by `viewKey`. For Mnesia, Horde and `:ra`, that means they span nodes.
    */
   readonly sharedViews: ReadonlySet<string>;
-  /** Those of `sharedViews` that needed no setup for it. */
+  /** Those of `sharedViews` that needed no script for it. */
+  readonly sharedWithoutScript: ReadonlySet<string>;
+  /** Those of `sharedViews` that needed no setup for it either. */
   readonly sharedAtBoot: ReadonlySet<string>;
   /** The views that every node of a healthy cluster has, by `viewKey`. */
   readonly viewsOnEachNode: ReadonlySet<string>;
@@ -67,6 +69,7 @@ interface TimelineBaseline {
   readonly shortLived: Set<string>;
   processes: ReadonlyMap<Pid, Process>;
   readonly sharedViews: Set<string>;
+  readonly sharedWithoutScript: Set<string>;
   readonly sharedAtBoot: Set<string>;
   readonly crashes: Crash[];
   readonly exits: ChildExit[];
@@ -86,6 +89,7 @@ const timelineBaselineOf = incrementalFold<TimelineBaseline>(
     shortLived: new Set(),
     processes: new Map(),
     sharedViews: new Set(),
+    sharedWithoutScript: new Set(),
     sharedAtBoot: new Set(),
     crashes: [],
     exits: [],
@@ -102,6 +106,7 @@ function learnFrom(learned: TimelineBaseline, event: DrillEvent): void {
   if (event.type === 'look') {
     for (const view of Object.values(event.changed).flatMap(({ views }) => views))
       if (view.members.length > 1) learned.sharedViews.add(viewKey(view));
+    if (!state.hasScriptBegun) for (const key of learned.sharedViews) learned.sharedWithoutScript.add(key);
     if (state.judgedAt.length === 0) for (const key of learned.sharedViews) learned.sharedAtBoot.add(key);
   }
   if (state.fault) return;
@@ -220,6 +225,7 @@ export function baselineOf(history: DrillHistory): Baseline {
       ),
     ),
     sharedViews: new Set(clusters.flatMap(({ sharedViews }) => [...sharedViews])),
+    sharedWithoutScript: new Set(clusters.flatMap(({ sharedWithoutScript }) => [...sharedWithoutScript])),
     sharedAtBoot: new Set(clusters.flatMap(({ sharedAtBoot }) => [...sharedAtBoot])),
     viewsOnEachNode: new Set(formed.flatMap(({ views }) => views)),
     controlCrashes: control.crashes,

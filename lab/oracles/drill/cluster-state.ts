@@ -72,6 +72,7 @@ export interface ClusterState {
   readonly calls: Map<string, CallRecord>;
   setupAt: number | undefined;
   expected: Observation | undefined;
+  hasScriptBegun: boolean;
   /** The expressions that a script has run on a node. */
   readonly scriptCalls: Set<string>;
   readonly writes: EventOf<'write'>[];

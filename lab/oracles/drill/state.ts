@@ -10,6 +10,7 @@ import {
   type Process,
   type Timeline,
 } from '../../history/drill';
+import { scriptStartStep } from '../../history/script';
 import { updateCallRecords } from './call-records';
 import type { ClusterState } from './cluster-state';
 import { recordHolderExit, updateNameRecords } from './name-records';
@@ -33,6 +34,7 @@ export function emptyState(): ClusterState {
     calls: new Map(),
     setupAt: undefined,
     expected: undefined,
+    hasScriptBegun: false,
     scriptCalls: new Set(),
     writes: [],
     names: new Map(),
@@ -77,6 +79,9 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
       break;
     case 'expected':
       state.expected = event.observed;
+      break;
+    case 'step':
+      state.hasScriptBegun ||= event.text === scriptStartStep;
       break;
     case 'script-call':
       state.scriptCalls.add(event.text);

@@ -8,9 +8,12 @@ import { joinTruncated, linesByAnswer } from './text';
 export const awaitsSetup = ({ history, state }: OracleContext): boolean =>
   history.drill.expressions.setup !== undefined && state.setupAt === undefined;
 
-/** The views that should span nodes by now, by `viewKey`. The setup may be what joins the others. */
-export const joinedViews = (moment: OracleContext): ReadonlySet<string> =>
-  awaitsSetup(moment) ? moment.baseline.sharedAtBoot : moment.baseline.sharedViews;
+/** The views that should span nodes by now, by `viewKey`. The setup or the script may be what joins the others. */
+export function joinedViews(moment: OracleContext): ReadonlySet<string> {
+  const { baseline, state } = moment;
+  if (awaitsSetup(moment)) return baseline.sharedAtBoot;
+  return state.hasScriptBegun ? baseline.sharedViews : baseline.sharedWithoutScript;
+}
 
 export const fullMeshOracle: LookOracle = ({ state }) => {
   const labels = [...state.looks.keys()];
