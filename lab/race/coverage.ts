@@ -11,6 +11,8 @@ export interface RunResults {
   readonly stopped?: string;
   /** Returns the application's own functions, such as `Shop.buy/2`, that the scenario with this id ran. */
   functionsOf(id: string): readonly string[];
+  /** Whether the scenarios may have run code that the application's macros generate, which `functionsOf` cannot see. */
+  readonly mayRunMacros?: boolean;
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
@@ -92,7 +94,7 @@ const nameCallsAdvice = 'Name the calls with --call, or in a race file.';
  */
 function whyUnchecked(
   plan: Plan,
-  { results, stopped }: RunResults,
+  { results, stopped, mayRunMacros }: RunResults,
   functions: readonly string[],
   writes?: WriteCoverage,
 ): string | undefined {
@@ -125,7 +127,16 @@ function whyUnchecked(
   if (results.length === 0)
     return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice}`;
   if (judged.length === 0) return nothingJudgedMessage(results);
-  return functions.length > 0 ? undefined : noOwnCodeReason;
+  return functions.length > 0 || mayRunMacros ? undefined : noOwnCodeReason;
+}
+
+/** The note that replaces `noOwnCodeReason` if the races may have run the code of a macro. */
+export function macroCodeNotes(results: readonly ScenarioResult[]): readonly string[] {
+  const passed = results.filter(({ status }) => status === 'passed').length;
+  const unseen = `In ${countWithNoun(passed, 'passed race')}, no function of the project was seen to run.`;
+  return passed > 0
+    ? [`${unseen} That is expected for code that its macros generate, as with \`use\`; otherwise the project was not tested.`]
+    : [];
 }
 
 export const noOwnCodeReason =

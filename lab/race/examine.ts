@@ -40,6 +40,7 @@ export class Examination {
   /** A failure with a wrong but harmless state. It is reported only until a harmful one is found. */
   #excused: RaceFailure | undefined;
   #switches: number[] = [];
+  #refusal: string | undefined;
   /** The most harmful confirmed, unaccepted failure of an interleaving so far. `reported` is its entry in `failures`. */
   #worst: (FailedVerdict & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
@@ -61,7 +62,10 @@ export class Examination {
     return this.#trials.doubt;
   }
 
-  get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notCompared' | 'notes' | 'returned'> {
+  get summary(): Pick<
+    ScenarioResult,
+    'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notCompared' | 'notes' | 'returned' | 'refusal'
+  > {
     const { masked } = outcomeNormalizerOf(this.#trials.history);
     const notes = [...this.#trials.notes, ...(this.#unfollowed > 0 ? ['Some schedules could not be followed, and are not counted.'] : [])];
     const switches = this.#switches.length > 0 ? Math.min(...this.#switches) : 0;
@@ -73,6 +77,7 @@ export class Examination {
       nodes: this.#explored,
       notCompared: masked,
       notes,
+      ...(this.#refusal && { refusal: this.#refusal }),
       ...returnShapesOf(this.#trials.history.runs),
     };
   }
@@ -247,6 +252,7 @@ export class Examination {
   async #consider(run: Run): Promise<void> {
     let verdict = await this.#trials.judge(run);
     if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#trials.judge(run);
+    if (verdict.status === 'pass') this.#refusal ??= verdict.refusal;
     if (verdict.status === 'pass' && verdict.because === 'details')
       this.#trials.notes.add(
         'Not reported: results that differ from those of a serial order only in their values, such as the x of {:ok, x}.',

@@ -18,14 +18,14 @@ export interface PublicFunction extends Place {
   readonly writes: boolean;
 }
 
-const listPublicFunctions = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[] }>(
+const listPublicFunctions = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[]; hasMacros: boolean }>(
   'Netsplit.Record',
   'code',
 );
 
 export async function listModulesAndWriters(node: Pick<Vm, 'call'>): Promise<ApplicationCode> {
-  const { modules, functions } = await node.call(listPublicFunctions, {});
-  return { modules, writers: listInSourceOrder(functions.filter(({ writes }) => writes)) };
+  const { functions, ...code } = await node.call(listPublicFunctions, {});
+  return { ...code, writers: listInSourceOrder(functions.filter(({ writes }) => writes)) };
 }
 
 /** Formats a function as `Shop.buy/2`, or an Ash action as `Shop.Item.sell`. */

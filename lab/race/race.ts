@@ -6,7 +6,7 @@ import type { LabNode } from '../nodes/node';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
-import { coverageOf, noOwnCodeReason, remainingUnexercised } from './coverage';
+import { coverageOf, macroCodeNotes, noOwnCodeReason, remainingUnexercised } from './coverage';
 import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
 import { functionsIn, listModulesAndWriters, resolveCalledFunction } from './own-code';
@@ -146,7 +146,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const sightings = new ObservationLog();
     const watch = (stage: Stage, scenario: Scenario) =>
       trackFunctionsRun(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
-    const isEmptyPass = ({ status, scenario }: ScenarioResult) => status === 'passed' && functionsOf(scenario.id).length === 0;
+    const mayRunMacros = Boolean(code.hasMacros) && !planner.runsTests && scenarios.every(({ place }) => place !== undefined);
+    const isEmptyPass = ({ status, scenario }: ScenarioResult) =>
+      !mayRunMacros && status === 'passed' && functionsOf(scenario.id).length === 0;
     const more = async (leftMs: number) => {
       const added = await screening?.more(leftMs).catch((error) => {
         if (error instanceof LabError) notes.push(`An error ended the search for further pairs: ${oneLineError(error.message)}`);
@@ -164,9 +166,10 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       onEvent: (event) => options.onEvent?.(event.type === 'finished' && isEmptyPass(event.result) ? { ...event, unchecked: true } : event),
     });
     notes.push(...(screening?.notes ?? []), ...lab.notices);
-    const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
+    const checked = coverageOf(plan, code.writers, { ...examined, functionsOf, mayRunMacros });
     const ranNoOwnCode = checked.functions.length === 0 && !examined.results.some(({ status }) => status === 'failed');
-    const reason = checked.unchecked ?? (ranNoOwnCode ? noOwnCodeReason : undefined);
+    if (ranNoOwnCode && mayRunMacros) notes.push(...macroCodeNotes(examined.results));
+    const reason = checked.unchecked ?? (ranNoOwnCode && !mayRunMacros ? noOwnCodeReason : undefined);
     const results = withSharedCauses(examined.results).map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );

@@ -34,6 +34,8 @@ export interface ScenarioResult {
   readonly returned?: Readonly<Record<Side, string>>;
   /** The values that differ from run to run, such as `users.hash` or `observe[1]`. */
   readonly notCompared?: readonly string[];
+  /** A note with the answer of a call that was refused only because of the overlap. That is no failure. */
+  readonly refusal?: string;
   /** Other caveats about the result. */
   readonly notes: readonly string[];
   readonly durationMs: number;

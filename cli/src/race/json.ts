@@ -38,7 +38,7 @@ export function jsonScenario({ id, name, place }: Scenario, shown: PathFormatter
   return { id, name, ...jsonPlace(place, shown) };
 }
 
-export function jsonResult({ scenario, failures, notCompared = [], ...rest }: ScenarioResult, shown: PathFormatter): object {
-  const notes = [...rest.notes, ...notComparedNotes(notCompared)];
+export function jsonResult({ scenario, failures, notCompared = [], refusal, ...rest }: ScenarioResult, shown: PathFormatter): object {
+  const notes = [...(refusal ? [refusal] : []), ...rest.notes, ...notComparedNotes(notCompared)];
   return { ...jsonScenario(scenario, shown), ...rest, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
 }

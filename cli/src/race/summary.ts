@@ -15,7 +15,7 @@ import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
 import { mostSeriousFirst, raceFindingsOf } from './findings';
 import { overviewLines } from './overview';
-import { acceptedFailureLines, findingTexts } from './text';
+import { acceptedFailureLines, findingTexts, refusalLines } from './text';
 import { describeBudgetCoverage } from './unfinished';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
@@ -171,6 +171,7 @@ export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly
         ]
       : []),
     ...notRacedLines(missed),
+    ...refusalLines(race.results),
     ...acceptedFailureLines(race.results),
     ...race.notes.filter((note) => !race.statistics?.includes(note)),
   ];

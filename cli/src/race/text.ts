@@ -66,6 +66,7 @@ export function coverageLines(
     ...(passed.length > 0 || checked.unchecked || checked.writes
       ? functionCoverageLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
       : []),
+    ...refusalLines(results),
     ...acceptedFailureLines(results),
     ...scheduleAndCrashCoverageLines(results, areCrashesOff),
     ...scenarioNotes(results),
@@ -101,6 +102,12 @@ export function acceptedFailureLines(results: readonly ScenarioResult[]): readon
     const some = `${names.slice(0, 2).join('; ')}${names.length > 2 ? `; and ${names.length - 2} more` : ''}`;
     return `Not reported without --accept none: ${failureKindTexts[kind] ?? 'the state is that of no serial order'} (${some}).`;
   });
+}
+
+/** Returns a line for each scenario that passed because the overlap made a valid call fail. */
+export function refusalLines(results: readonly ScenarioResult[]): readonly string[] {
+  const lines = results.flatMap(({ status, scenario, refusal }) => (status === 'passed' && refusal ? `${scenario.name}: ${refusal}` : []));
+  return truncateList([...new Set(lines)]);
 }
 
 export function notComparedNotes(values: readonly string[], most = values.length): readonly string[] {

@@ -2,6 +2,7 @@
  * The main oracle of `netsplit race`: checks that an interleaving has the same outcome as running the calls one after the other, in either
  * order.
  */
+import { joinWithAnd, truncateLine } from '../../../core/text/words';
 import type { History, Run, Side } from '../../history/race';
 import { isFailure, reportsRejection } from '../../history/result';
 import { changesOf, isValueChange, rowChangesIn } from './changes';
@@ -98,8 +99,8 @@ export function serializable(history: History, run: Run): Verdict {
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');
 
-  const raises = (side: Side) =>
-    'raised' in (run.answers[side] ?? {}) && serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
+  const isNewAnswer = (side: Side) => serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
+  const raises = (side: Side) => 'raised' in (run.answers[side] ?? {}) && isNewAnswer(side);
   const losers = sides.filter((side) => !isAsFirst(actual, side) && reportsRejection(actual.classes[side]));
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
@@ -115,7 +116,20 @@ export function serializable(history: History, run: Run): Verdict {
   // Accept a rejection only from a call that changes the state when run alone. From a read-only call, `{:error, :not_found}` is simply a
   // wrong result.
   const areWriters = losers.every((side) => alone[side]?.state !== alone['']?.state);
-  return leftNoTrace && areWriters ? { status: 'pass', because: 'refused' } : fail('answers');
+  if (!leftNoTrace || !areWriters) return fail('answers');
+  const acceptsBoth = serial.every(({ classes }) => sides.every((side) => !isFailure(classes[side])));
+  const noted = acceptsBoth ? losers.filter(isNewAnswer) : [];
+  return {
+    status: 'pass',
+    because: 'refused',
+    ...(noted.length > 0 && { refusal: describeRefusal(noted, actual, [run, ...history.runs]) }),
+  };
+}
+
+function describeRefusal(losers: readonly Side[], { answers }: Outcome, runs: readonly Run[]): string {
+  const hide = createSecretMasker(runs);
+  const refused = joinWithAnd(losers.map((side) => `call ${side} returned \`${truncateLine(hide(answers[side]), 160)}\``));
+  return `When the calls overlapped, ${refused}, which happens in no serial order. If both calls must succeed, match on that in a race file, as in \`a {:ok, _} = …\`.`;
 }
 
 /** Whether every serial order changes the rows. False for a toggle that runs twice, for example. */

@@ -38,7 +38,8 @@ export interface FailedVerdict {
 }
 
 export type Verdict =
-  | { readonly status: 'pass'; readonly because: 'equal' | 'refused' | 'details' }
+  /** `refusal` describes the refused answer, if no serial order has that answer or any error. */
+  | { readonly status: 'pass'; readonly because: 'equal' | 'refused' | 'details'; readonly refusal?: string }
   | FailedVerdict
   /** `needs` lists the serial runs that are missing for a verdict. */
   | { readonly status: 'unknown'; readonly reason: string; readonly needs?: readonly NonNullable<Run['order']>[] };

@@ -116,6 +116,10 @@ defmodule Netsplit.Record.Modules do
   def web?(info),
     do: {:action, 2} in info.exports or Enum.any?(@web_exports, &(&1 in info.exports))
 
+  @spec exports_macro?(t) :: boolean
+  def exports_macro?(info),
+    do: Enum.any?(info.exports, &String.starts_with?(Atom.to_string(elem(&1, 0)), "MACRO-"))
+
   @doc "Whether the module itself calls a function that writes, or that runs raw SQL."
   @spec module_writes?(t, [module]) :: boolean
   def module_writes?(info, repos),

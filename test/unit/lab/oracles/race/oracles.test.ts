@@ -117,6 +117,21 @@ test('the calls run alone only when a verdict needs it', () => {
   });
 });
 
+test('a refusal is noted only if no serial order has an error, or that answer', () => {
+  const refusalOf = (second: Answer, loser: Answer) => {
+    const alone = [run('', undefined, undefined, stock(2)), run('a', ok, undefined, stock(1)), run('b', undefined, ok, stock(1))];
+    const known = history([run('ab', ok, second, stock(0)), run('ba', second, ok, stock(0)), ...alone]);
+    const verdict = serializable(known, run(undefined, ok, loser, stock(1)));
+    assert.ok(verdict.status === 'pass');
+    return verdict.refusal;
+  };
+  const [joined, busy] = [returned(atom('joined')), returned(atom('busy'))];
+  assert.match(refusalOf(ok, error('stale')) ?? '', /call b returned `\{:error, :stale\}`, which happens in no serial order/);
+  assert.match(refusalOf(joined, busy) ?? '', /call b returned `:busy`/);
+  assert.equal(refusalOf(error('sold_out'), error('stale')), undefined);
+  assert.equal(refusalOf(busy, busy), undefined);
+});
+
 test('a read-only call that returns not_found does not count as a harmless refusal', () => {
   const alone = [run('', undefined, undefined, stock(0)), run('a', ok, undefined, stock(1)), run('b', undefined, ok, stock(0))];
   const known = history([run('ab', ok, ok, stock(1)), run('ba', ok, ok, stock(1)), ...alone]);
