@@ -8,7 +8,7 @@ import { Git } from '../nodes/previous/git';
 import { findProjectRoot } from '../nodes/project';
 import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
-import { isCheck, isSource } from './sources';
+import { isCheck, isOfTests, isSource } from './sources';
 
 export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited' | 'changedCode'> {
   /** Absolute paths of git-ignored code and settings, such as `config/dev.secret.exs`. Both versions run with them. */
@@ -33,14 +33,14 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
   try {
     const { hidden } = await exportCommit(run, repository, commit);
     const changed = [...hidden].map((file) => path.relative(root, file)).sort();
-    const written = changed.filter((file) => /\.(?:race|drill)\.exs$/.test(file));
-    const committed = written.length > 0 ? await git.read(['ls-tree', '-z', '--name-only', commit, '--', ...written]) : '';
     const tracked = new Set((await git.read(['ls-files', '-z', `--with-tree=${commit}`])).split('\0').filter(Boolean));
     const changedSources = changed.filter((name) => isSource(name, tracked.has(name)));
     const others = [...tracked, ...ignored.map((file) => path.relative(root, file))].filter((name) => isSource(name, true));
     const sources = [...new Set([...changedSources, ...others])];
     const changedCode = changedSources.filter((name) => !isCheck(name));
-    return { root, repository, commit, ignored, sources, changedCode, changed, edited: committed.split('\0').filter(Boolean) };
+    const committed = new Set((await git.read(['ls-tree', '-r', '-z', '--name-only', '--full-tree', commit])).split('\0'));
+    const edited = changedSources.filter((name) => isOfTests(name) && committed.has(path.relative(repository, path.join(root, name))));
+    return { root, repository, commit, ignored, sources, changedCode, changed, edited };
   } finally {
     run.removeDirectory();
   }

@@ -5,6 +5,7 @@ import { withOverrides } from '../drill/planning/outline';
 import type { DrillStatus } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
 import type { DrillHistory } from '../history/drill';
+import { repetitionsWithFault } from './first-fault';
 import type { Check } from './result';
 import { scriptCallsIn, servicesEverProvided, servicesIn } from './services';
 
@@ -53,6 +54,7 @@ function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] 
       drill: { id, name, repeat },
       watchesOwnCode: Object.values(watched.own ?? {}).some((list) => list.length > 0),
       basics,
+      ...(scenario === 'steps' && { faultedRepetitions: repetitionsWithFault(history) }),
       services: history.clusters.flatMap((timeline) => servicesIn(history, timeline, scenario)),
       calls: history.clusters.map((timeline) => scriptCallsIn(timeline, history.drill.nodes)).filter((calls) => calls.length > 0),
     };

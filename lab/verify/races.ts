@@ -22,7 +22,7 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
     });
   };
   const { results } = await race(planner, { ...options, afterwards });
-  return results.map(({ scenario: { id, name, place, accept, acceptUnavailable }, status, reason, failures }) => ({
+  return results.map(({ scenario: { id, name, place, accept, acceptUnavailable }, status, reason, failures, refusal }) => ({
     id,
     kind: 'race',
     name,
@@ -30,6 +30,7 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
     status: status === 'not-run' ? 'inconclusive' : status,
     reason,
     failures: failures.filter(({ severity }) => severity !== 'info'),
+    refusal,
     acceptUnavailable,
     acceptsAnswers: accept?.includes('answers'),
     ...behaviour.get(id),

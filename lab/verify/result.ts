@@ -58,6 +58,8 @@ export interface Check {
   /** Drills only: whether any node ever accepted a write or held each exclusive role, in any scenario of the drill. */
   readonly basics?: readonly CapabilityStatus[];
   readonly services?: readonly CapabilityStatus[];
+  /** Scripts only: the repetitions in which the script injected a fault. */
+  readonly faultedRepetitions?: readonly number[];
   /** Scripted drills only: the calls of each run. */
   readonly calls?: readonly (readonly ScriptCall[])[];
   /**
@@ -67,6 +69,8 @@ export interface Check {
   readonly inTurn?: History | string | undefined;
   /** Races only: whether `accept :answers` applies, which allows both calls to succeed if the state is consistent. */
   readonly acceptsAnswers?: boolean | undefined;
+  /** Races only: see `ScenarioResult.refusal`. */
+  readonly refusal?: string | undefined;
   /** Races only: the deadlocks and hangs that occurred, including accepted ones. */
   readonly hangs?: readonly string[];
 }
@@ -95,7 +99,7 @@ export interface Comparison {
   readonly ref: string;
   readonly before: VersionResults;
   readonly after: VersionResults;
-  /** The race and drill files of the commit that have been changed or deleted. */
+  /** The commit's race files, drill files and test files that have been changed or deleted. */
   readonly edited?: readonly string[];
   /** Whether both versions have the same code and configuration in production. */
   readonly isCodeUnchanged?: boolean;

@@ -20,9 +20,11 @@ export const isSource = (name: string, isTrackedInProject: boolean): boolean =>
 /** Such as `config/test.exs`, `config/dev.secret.exs`, `config/test/repo.exs` and `.env.test`. */
 const localConfiguration = /(?:^|\/)(?:config\/(?:[^/]+[/.])?(?:test|dev)(?:[./][^/]+)?\.exs|\.env\.(?:test|dev)(?:\.\w+)?)$/;
 
+/** Whether the file is a test, a race or a drill, or lies beside them, as helpers and fixtures do. */
+export const isOfTests = (name: string): boolean => /^(?:apps\/[^/]+\/|\.\.\/[^/]+\/)?test\/|(?:\.race|\.drill|_test)\.exs$/.test(name);
+
 /** Whether the file checks the code or supports a check, so that changing it fixes nothing. */
-export const isCheck = (name: string): boolean =>
-  /^(?:apps\/[^/]+\/|\.\.\/[^/]+\/)?test\/|(?:\.race|\.drill|_test)\.exs$/.test(name) || localConfiguration.test(name);
+export const isCheck = (name: string): boolean => isOfTests(name) || localConfiguration.test(name);
 
 const maxDigestedBytes = 2 ** 20;
 

@@ -1,7 +1,9 @@
 /** Computes the verdict from the results of both versions, without side effects. */
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { mayBeChance, repeatFor } from './chance';
+import { describeWhatRan, editedFileNotes } from './conclusion';
 import { drillLosses } from './drill-losses';
+import { earlyStopReasons, withoutEarlyStops } from './first-fault';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Verdict, VerdictReason } from './result';
 import { hasHeld } from './status';
@@ -27,7 +29,9 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const { ref, before, after, problems, edited = [], editedDuringRun = [], isCodeUnchanged } = comparison;
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
-  const fixedPairs = pairs.flatMap(({ now, old }) => (old && reproduced.includes(old) && hasFixedFailure(old, now) ? { old, now } : []));
+  const fixedPairs = pairs
+    .flatMap(({ now, old }) => (old && reproduced.includes(old) ? { now, old: withoutEarlyStops(old, now) } : []))
+    .filter(({ old, now }) => hasFixedFailure(old, now));
   const context = { ref, silenced, hasFixedFailure: fixedPairs.length > 0 };
   const missed = problems.length > 0 ? [] : reproduced.filter((check) => !pairs.some(({ old }) => old === check));
   const doubts = [
@@ -43,13 +47,11 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const reasons = [
     ...doubts.map((message): VerdictReason => ({ kind: 'unknown', message })),
     ...chanceReasons(fixedPairs, ref),
+    ...editedFileNotes(edited, ref),
     ...pairs.flatMap(({ now, old }) =>
-      [...statusReasons(old, now, context), ...(old ? behaviourReasons(old, now) : [])].map(
+      [...statusReasons(old, now, context), ...(old ? [...earlyStopReasons(old, now, ref), ...behaviourReasons(old, now)] : [])].map(
         (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
       ),
-    ),
-    ...edited.map(
-      (file): VerdictReason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
     ),
     ...(reproduced.length === 0 ? rareFailureNotes(before.checks, ref) : []),
     ...testChanges(before.tests, after.tests, ref),
@@ -68,10 +70,11 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
   const outcome = fixedPairs.every(({ now }) => now.status === 'survived') ? 'no longer fails' : 'now passes';
   const notes = reasons.filter(({ kind }) => kind === 'note');
-  const assurance = notes.every(({ isAsBefore }) => isAsBefore)
-    ? 'and nothing is worse'
-    : `with ${countWithNoun(notes.length, 'note')} to review`;
-  const rest = has('accepted') ? 'with an accepted loss of availability' : assurance;
+  const remarks = [
+    ...(has('accepted') ? ['an accepted loss of availability'] : []),
+    ...(notes.every(({ isAsBefore }) => isAsBefore) ? [] : [`${countWithNoun(notes.length, 'note')} to review`]),
+  ];
+  const rest = remarks.length > 0 ? `, with ${joinWithAnd(remarks)}` : '';
   const failing = after.checks.filter(({ kind, status }) => kind === 'default' && status === 'failed').map(({ name }) => name);
   const flaky = after.tests?.flaky ?? [];
   const caveats = [
@@ -81,7 +84,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const subject = failing.length > 0 ? 'what your files reproduced' : 'what failed';
   return conclude(
     'fixed',
-    `Fixed: ${subject} at ${ref} ${outcome}, ${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
+    `Fixed: ${subject} at ${ref} ${outcome} (ran ${describeWhatRan(after)})${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
   );
 }
 
@@ -182,5 +185,6 @@ function behaviourReasons(old: Check, now: Check): readonly VerdictReason[] {
         why ? { kind: 'accepted', message: `${loss} The file says: ${why}` } : { kind: 'worse', message: loss, isAcceptable: true },
     ),
     ...others,
+    ...(now.refusal ? [{ kind: 'note', message: now.refusal } as const] : []),
   ];
 }

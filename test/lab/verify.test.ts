@@ -43,12 +43,14 @@ test("verify distinguishes a fix from rejecting every call, and caches the base 
   const untouched = otherFiles();
   const fixed = await verify('--format', 'json', '--write', '--root-cause', 'Check, then act.');
   assert.equal(fixed.status, 0, fixed.stderr);
-  const { verdict, against, changed, files, checks, tests, recorded } = JSON.parse(fixed.stdout);
+  const { verdict, conclusion, failedBefore, against, changed, files, checks, tests, recorded } = JSON.parse(fixed.stdout);
   assert.deepEqual(
     [verdict, against.reused, changed, files],
     ['fixed', false, ['lib/shop.ex', ...Object.keys(raceFile)], Object.keys(raceFile)],
   );
   assert.equal(checks[0].before.failures[0].path, 'lib/shop.ex');
+  assert.equal(failedBefore[0].message, checks[0].before.failures[0].message);
+  assert.equal(conclusion, 'Fixed: what failed at HEAD now passes (ran 1 race and 2 tests).');
   assert.deepEqual(tests, { before: { passed: 2, failed: 0 }, after: { passed: 2, failed: 0 } });
   assert.deepEqual(otherFiles(), untouched);
   assert.equal(recorded, '.claude/project-learnings.md');
@@ -65,6 +67,8 @@ test("verify distinguishes a fix from rejecting every call, and caches the base 
   assert.equal(refusing.status, 1, refusing.stderr);
   assert.match(refusing.stdout, /worse: one holder: call a alone returned :ok, and is now refused: \{:error, :locked\}/);
   assert.match(refusing.stdout, /takes: it passed at HEAD, and now fails.*\n.*has a state: .* deleted or skipped/);
+  assert.match(refusing.stdout, /^at HEAD: one holder: .+ \(lib\/shop.ex:\d\)$/m);
+  assert.match(refusing.stdout, /^note: test\/shop_test.exs was changed or deleted since HEAD/m);
   assert.match(refusing.stderr, /Reusing the results of the races at HEAD[\s\S]*Reusing the results of the tests/);
 
   const { child, ended } = startVerify(root, ['--format', 'events']);

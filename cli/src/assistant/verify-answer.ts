@@ -5,6 +5,7 @@ import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
 import { describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { describeDefaultScenarios } from '../verify/default-scenarios';
+import { describeOldFailure, type OldFailure } from '../verify/old-failures';
 import { drillDetails, type JsonDrillFailure } from './drill-answer';
 import { answerLimits, limitLineCount } from './lab-answer';
 import { type JsonRaceFailure, raceDetails } from './race-answer';
@@ -15,6 +16,7 @@ interface JsonResult extends Pick<Check, 'status' | 'runs' | 'failedRuns'> {
 
 interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
   readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message' | 'isAcceptable' | 'repeat'> & Partial<Place>)[];
+  readonly failedBefore?: readonly OldFailure[];
   readonly against: { readonly ref: string };
   readonly checks: readonly (Pick<Check, 'kind' | 'name'> &
     Partial<Place> & { readonly before?: JsonResult; readonly after: JsonResult })[];
@@ -23,7 +25,7 @@ interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
 }
 
 export function verifyAnswer(report: JsonVerify, notes: string): string {
-  const { conclusion, reasons, against, checks, tests } = report;
+  const { conclusion, reasons, failedBefore = [], against, checks, tests } = report;
   const reasonLines = reasons.map(({ kind, message, path, line }) => `${kind}: ${message}${path ? ` (${path}:${line})` : ''}`);
   const written = checks.filter(({ kind }) => kind !== 'default');
   const rows = written.map(({ name, before, after }) => {
@@ -31,6 +33,7 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
     const often = status === 'passed' && runs > 1 ? ` ${runs} times` : describeFailureRate(after);
     return oneLine(`${name}: ${before?.status ?? 'not run'} at ${against.ref}${describeFailureRate(before)}, now ${status}${often}.`);
   });
+  const oldFailures = failedBefore.map((failure) => describeOldFailure(failure, against.ref));
   const amounts = describeDefaultScenarios(checks.map(({ kind, name, after }) => ({ kind, name, status: after.status })));
   const failures = checks
     .flatMap(({ kind, before, after }) => (kind === 'default' && before?.status === 'failed' ? [] : after.failures))
@@ -44,6 +47,7 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
       conclusion,
       ...limitLineCount(reasonLines, answerLimits.findings),
       ...limitLineCount(rows, answerLimits.findings),
+      ...limitLineCount(oldFailures, answerLimits.findings),
       amounts && `Default scenarios: ${amounts}.`,
       tests ? `Tests: ${describeStatusCounts(tests.after) || 'none finished'}.` : 'No tests ran.',
       ...failures.map((lines) => lines.map(oneLine).join('\n  ')),

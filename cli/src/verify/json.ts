@@ -6,6 +6,7 @@ import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import type { Report } from '../output/report';
 import { jsonFailure as jsonRaceFailure } from '../race/failure';
+import { oldFailuresOf } from './old-failures';
 
 export function jsonVerify(
   report: Report,
@@ -27,6 +28,7 @@ export function jsonVerify(
       repeat,
       ...jsonPlace(place, shown),
     })),
+    failedBefore: oldFailuresOf(before, shown),
     against: { ref, commit, reused: isReused },
     changed: changed.map((file) => shown(file)),
     files: [...new Set(after.checks.flatMap(({ place }) => (place ? shown(place.path) : [])))],

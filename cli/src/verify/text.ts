@@ -1,4 +1,4 @@
-/** The summary of `netsplit verify`: a row for each check, the reasons, the verdict, and what to do next. */
+/** The summary of `netsplit verify`: a row for each check, what failed at the old commit, the reasons, the verdict, and what to do next. */
 import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
@@ -8,6 +8,7 @@ import { countByStatus, describeStatusCounts } from '../lab/text';
 import { type Colours, oneLine } from '../terminal/text';
 import { describeDefaultScenarios } from './default-scenarios';
 import { testCountsOf } from './json';
+import { describeOldFailure, oldFailuresOf } from './old-failures';
 
 const maxRowsInFull = 10;
 const maxReasonsPerKind = 5;
@@ -23,6 +24,7 @@ const labelByReasonKind: Readonly<Record<VerdictReason['kind'], string>> = {
 export function formatVerdict(run: VerifyRun, verdict: Verdict, isVerbose: boolean, shown: PathFormatter, colours: Colours): string {
   return joinParagraphs([
     rowLines(rowsOf(run, isVerbose), colours),
+    oldFailureLines(run, isVerbose, shown),
     reasonLines(verdict, isVerbose, shown),
     [colours.bold(oneLine(verdict.conclusion))],
   ]);
@@ -61,6 +63,12 @@ function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly
 function groupRow(name: string, amounts: Readonly<Record<string, number>>, remark = describeStatusCounts(amounts)): readonly SummaryRow[] {
   const status = ['failed', 'inconclusive', 'passed', 'survived'].find((each) => amounts[each]);
   return status ? [{ status, name, remark }] : [];
+}
+
+function oldFailureLines({ before, ref }: VerifyRun, isVerbose: boolean, shown: PathFormatter): readonly string[] {
+  const all = oldFailuresOf(before, shown).map((failure) => describeOldFailure(failure, ref));
+  const more = isVerbose ? 0 : all.length - maxReasonsPerKind;
+  return more > 0 ? [...all.slice(0, maxReasonsPerKind), oneLine(`at ${ref}: ${more} more, which \`--verbose\` lists.`)] : all;
 }
 
 export function reasonLines({ reasons }: Verdict, isVerbose: boolean, shown: PathFormatter): readonly string[] {

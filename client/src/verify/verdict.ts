@@ -1,4 +1,6 @@
 /** Converts the report of `netsplit verify` into the data for the result page. See docs/lab/verify.md. */
+
+import type { Place } from '../../../core/picture/types';
 import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Verification } from '../../webview/messages';
 import { rewordForEditor } from '../../webview/wording';
@@ -12,10 +14,17 @@ interface Check extends Partial<Record<Version, { readonly status: string; reado
   readonly name: string;
 }
 
+interface OldFailure extends Place {
+  readonly name: string;
+  readonly message: string;
+  readonly details: readonly string[];
+}
+
 const reasonLabels = { worse: 'Worse', 'not-fixed': 'Not fixed', unknown: 'Cannot tell', accepted: 'Accepted', note: 'Note' } as const;
 
 export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'conclusion'> {
   readonly reasons: readonly (Verification['reasons'][number] & { readonly kind: keyof typeof reasonLabels })[];
+  readonly failedBefore?: readonly OldFailure[];
   readonly against: { readonly ref: string; readonly commit: string };
   readonly checks: readonly Check[];
   readonly tests?: Partial<Record<Version, StatusCounts>>;
@@ -27,16 +36,22 @@ export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'co
 export const haveAllFilesPassed = ({ checks }: VerifyReport): boolean =>
   checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed' || after?.status === 'survived');
 
-export function verificationOf({ verdict, conclusion, reasons, against, checks, tests }: VerifyReport): Verification {
+export function verificationOf({ verdict, conclusion, reasons, failedBefore = [], against, checks, tests }: VerifyReport): Verification {
   const commit = against.commit.slice(0, 7);
   const defaults = checks.filter(({ kind }) => kind === 'default');
   return {
     verdict,
     conclusion,
-    reasons: reasons.map(({ kind, message, ...place }) => ({
-      ...place,
-      message: `${reasonLabels[kind]}: ${rewordForEditor(message, 'verify')}`,
-    })),
+    reasons: [
+      ...reasons.map(({ kind, message, ...place }) => ({
+        ...place,
+        message: `${reasonLabels[kind]}: ${rewordForEditor(message, 'verify')}`,
+      })),
+      // The place is no link, because its line is that of the old version.
+      ...failedBefore.map(({ name, message, details, path, line }) => ({
+        message: [`At ${against.ref}: ${name}: ${message} (${path}:${line})`, ...details].join(' '),
+      })),
+    ],
     against: against.commit.startsWith(against.ref) ? commit : `${against.ref} (${commit})`,
     checks: [
       ...checks

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { verifyAnswer } from '../../../../cli/src/assistant/verify-answer';
 import { noColours } from '../../../../cli/src/terminal/text';
+import { oldFailuresOf } from '../../../../cli/src/verify/old-failures';
 import { formatVerdict, nextStep } from '../../../../cli/src/verify/text';
 import { verificationOf } from '../../../../client/src/verify/verdict';
 import { randomFrom } from '../../../../design/simulate/random';
@@ -11,7 +12,14 @@ import type { Check, Failure, Verdict, VerifyRun } from '../../../../lab/verify/
 import { verdictOf } from '../../../../lab/verify/verdict';
 
 const failureIn = (repetitions: readonly number[], rule = 'drill-assertion-fails') =>
-  ({ rule, message: 'No.', place: { path: 'a.drill.exs', line: 7 }, repetitions }) as Failure;
+  ({
+    rule,
+    message: 'No.',
+    place: { path: 'a.drill.exs', line: 7 },
+    scenario: 'steps',
+    details: ['left: 1'],
+    repetitions,
+  }) as unknown as Failure;
 
 const drill = (failedRuns: number, runs: number, more: Partial<Check> = {}): Check => ({
   id: 'cart',
@@ -61,7 +69,7 @@ test('a fix of a failure in one run of four earns `fixed` with the named --repea
 });
 
 test('three runs are enough for a drill that always fails, but not if one of them was inconclusive', () => {
-  assert.equal(afterPasses(3, 3).conclusion, 'Fixed: what failed at HEAD now passes, and nothing is worse.');
+  assert.equal(afterPasses(3, 3).conclusion, 'Fixed: what failed at HEAD now passes (ran 1 drill and no tests).');
   assert.equal(verdictOf(runOf([drill(2, 3, { runs: 2 })], [drill(0, 3)])).inconclusive, true);
 });
 
@@ -107,15 +115,42 @@ test('the terminal, the manual, the assistant and the editor show the rate and t
   const [row, next] = ['  passed  cart  3 times; failed at HEAD in 1 of 3 runs', 'Run it again with `--repeat 34`.'];
   assert.equal(
     formatVerdict(run, verdict, false, String, noColours),
-    `${row}\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n`,
+    `${row}\n\nat HEAD: cart: No. (a.drill.exs:7)\n  left: 1\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n`,
   );
   assert.equal(nextStep(run, verdict, {} as never, String), next);
   assert.ok(readFileSync('docs/lab/verify.md', 'utf8').includes(`${row}\n…\n${next}`));
 
   const checks = [{ kind: 'drill', name: 'cart', before: { ...before, failures: [] }, after: { ...after, failures: [] } }] as const;
-  const report = { ...verdict, findings: [], against: { ref: 'HEAD', commit: 'abc' }, checks };
-  assert.match(verifyAnswer(report, ''), /cart: failed at HEAD in 1 of 3 runs, now passed 3 times\..*Run it again with `repeat: 34`\.$/s);
+  const report = {
+    ...verdict,
+    findings: [],
+    failedBefore: oldFailuresOf(run.before, String),
+    against: { ref: 'HEAD', commit: 'abc' },
+    checks,
+  };
+  assert.match(
+    verifyAnswer(report, ''),
+    /cart: failed at HEAD in 1 of 3 runs, now passed 3 times\.\nat HEAD: cart: No\. \(a.drill.exs:7\)\n {2}left: 1\n.*Run it again with `repeat: 34`\.$/s,
+  );
   const page = verificationOf(report);
   assert.equal(page.checks[0]?.before, 'failed in 1 of 3 runs');
   assert.match(page.reasons[0]?.message ?? '', /Use `repeat 34` in a drill file to tell\.$/);
+  assert.deepEqual(page.reasons[1], { message: 'At HEAD: cart: No. (a.drill.exs:7) left: 1' });
+});
+
+test('a script with faults reproduces a bug only in the runs that reach its first fault', () => {
+  const reaching = (...faultedRepetitions: readonly number[]) => ({ faultedRepetitions });
+  const now = drill(0, 3, reaching(1, 2, 3));
+  const verdictAt = (old: Check, after = now) => verdictOf(runOf([old], [after]));
+  const early = drill(3, 3, reaching());
+  assert.deepEqual([verdictAt(early).verdict, verdictAt(early).inconclusive], ['not-reproduced', true]);
+  assert.match(verdictAt(early).conclusion, /^Inconclusive: cart: it stopped at HEAD before its first fault/);
+  assert.match(verdictAt(early).reasons[0]?.message ?? '', /Make the steps before the fault pass on both versions/);
+  assert.match(verdictAt(drill(3, 3, reaching(2))).conclusion, /^Inconclusive: cart: it failed in 1 of 3 runs/);
+  assert.match(verdictAt(drill(1, 3, reaching(2, 3))).conclusion, /before its first fault/);
+  assert.equal(verdictAt(drill(3, 3, reaching(1, 2, 3))).verdict, 'fixed');
+  assert.equal(verdictAt(early, drill(0, 3, reaching())).verdict, 'fixed', 'a script without a fault');
+  assert.equal(verdictAt(early, drill(3, 3, reaching(1, 2, 3))).verdict, 'not-fixed');
+  const other = { id: 'other', drill: { id: 'other', name: 'other', repeat: 3 } };
+  assert.equal(verdictOf(runOf([early, drill(3, 3, other)], [now, drill(0, 3, other)])).inconclusive, true, 'beside a real fix');
 });

@@ -104,11 +104,21 @@ test('documents, backups and redirected output are not sources', () => {
   );
 });
 
-test('"nothing is worse" is said only if no note is about a change', () => {
+test('a fix says what ran, and asks for a review only if a note is about a change', () => {
   const conclusionOf = (tests: SuiteResult) =>
     judge({ before: { checks: [failed], tests: suite({ a: true, b: false }) }, after: { checks: [passed], tests } }).conclusion;
-  assert.match(conclusionOf(suite({ a: true, b: false })), /passes, and nothing is worse\.$/);
-  assert.match(conclusionOf(suite({ c: true, b: true })), /passes, with 1 note to review\.$/);
+  assert.match(conclusionOf(suite({ a: true, b: false })), /passes \(ran 1 drill and 2 tests\)\.$/);
+  assert.match(conclusionOf(suite({ c: true, b: true })), /tests\), with 1 note to review\.$/);
+  const checks: Check[] = [passed, { ...passed, id: 'race', kind: 'race' }, { ...passed, id: 'cut', kind: 'default' }];
+  assert.match(judge({ after: { checks } }).conclusion, /\(ran 1 race, 1 drill, the default scenarios and no tests\)\.$/);
+});
+
+test('the first note names every edited test file, and a newly refused call gets a note too', () => {
+  const edited = Array.from({ length: 7 }, (_, index) => `test/${index}_test.exs`);
+  const { verdict, reasons } = judge({ edited, after: { checks: [{ ...passed, refusal: 'Call b was refused.' }] } });
+  assert.equal(verdict, 'fixed');
+  for (const file of edited) assert.ok(reasons[0]?.message.includes(file), file);
+  assert.deepEqual([reasons[1]?.kind, reasons[1]?.message], ['note', 'one: Call b was refused.']);
 });
 
 test('a change to a fixture or the test helper is no fix', () => {

@@ -9,7 +9,9 @@ import { scriptResultChanges } from '../../../../../lab/drill/picture/script';
 import type { DrillResult } from '../../../../../lab/drill/result';
 import { timelineRowsOf } from '../../../../../lab/drill/script/timeline';
 import type { DrillEvent, DrillHistory, DrillOutline, Look } from '../../../../../lab/history/drill';
-import type { ScriptEnd } from '../../../../../lab/history/script';
+import { type ScriptEnd, scriptStartStep } from '../../../../../lab/history/script';
+import { problemsNow } from '../../../../../lab/oracles/drill/index';
+import { repetitionsWithFault } from '../../../../../lab/verify/first-fault';
 import { classFor } from '../../../../support/results';
 
 const at = 0;
@@ -195,4 +197,27 @@ test('a failure message truncates a long condition, but keeps the "is not true w
   const [failure] = resultOf([call('Shop.ready?()')], {}, { outcome: 'failed', text }).failures;
   assert.match(failure?.message ?? '', /`Shop\.ready.+…` is not true within 20\.0 s\.$/);
   assert.match(failure?.headline ?? '', /… is not true within 20\.0 s$/);
+});
+
+test('a Mnesia that a script joins is not split before the script of a later run, but is after it', () => {
+  const mnesia = (membersOf: (node: string) => readonly string[]) =>
+    look((node) => ({ views: [{ kind: 'mnesia', name: '', members: membersOf(node) }] }));
+  const [apart, joined] = [mnesia((node) => [node]), mnesia(() => labels)];
+  const begin: DrillEvent = { at, type: 'step', text: scriptStartStep };
+  const isSplit = (first: readonly DrillEvent[], later: readonly DrillEvent[]) => {
+    const history = historyOf(first, {}, {});
+    const [timeline = assert.fail()] = historyOf(later, {}, {}).clusters;
+    return problemsNow({ ...history, clusters: [...history.clusters, timeline] }, timeline).some(({ kind }) => kind === 'mnesia-split');
+  };
+  const joining = [apart, begin, joined, call('Board.join()')];
+  assert.equal(isSplit(joining, [apart]), false);
+  assert.equal(isSplit(joining, [...joining, apart]), true);
+  assert.equal(isSplit([joined, begin], [apart]), true, 'the application joins it');
+});
+
+test('only a fault before the end of a script is the script’s', () => {
+  assert.deepEqual(repetitionsWithFault(historyOf([call('Shop.buy()'), kill], {}, { outcome: 'failed' })), [1]);
+  const early = historyOf([call('Shop.buy()')], {}, { outcome: 'failed' });
+  const clusters = early.clusters.map((timeline) => ({ ...timeline, events: [...timeline.events, kill] }));
+  assert.deepEqual(repetitionsWithFault({ ...early, clusters }), []);
 });
