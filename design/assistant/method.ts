@@ -43,7 +43,7 @@ export const tasks = {
     title: 'Review',
     description: 'Look for race and partition bugs in your change, or in the files that you name',
     needs: ['Read the code'],
-    argument: { name: 'focus', description: 'Files or a feature; default: the uncommitted change, or else the branch' },
+    argument: { name: 'focus', description: 'Files or a feature; default: the branch, with what is uncommitted and new' },
   },
   design: {
     title: 'Design',

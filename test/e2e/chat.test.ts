@@ -1,4 +1,4 @@
-/** Goes from a change to a failing drill in VS Code's real chat, with a scripted model and no network. Needs its own window. */
+/** Goes from a change to the page of a failing drill in VS Code's real chat, with a scripted model and no network. Needs its own window. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { shortMethod } from '../../design/assistant/method';
 import { labEnv, writeProject } from '../support/lab';
 import { designPage as shown } from './design-window';
 import { type ModelRequest, packageScriptedModel, type Script } from './host/scripted-model';
-import { dialog, expand, labTimeout, runItem } from './testing-view';
+import { closeDrillPage, dialog, expand, labTimeout, problem, runItem } from './testing-view';
 import { folder, install, profile, story, workbench } from './window';
 import { withRetries } from './workbench';
 
@@ -26,7 +26,8 @@ end
 const manual = readFileSync('docs/assistant.md', 'utf8');
 const blocksOf = (language: string) => manual.match(new RegExp(`(?<=^\`{3}${language}\\n)[^]*?(?=^\`{3}$)`, 'gm')) ?? [];
 const [mailer = '', drill = ''] = blocksOf('elixir');
-const [slashCommand = '', , drillFailure = ''] = blocksOf('text');
+const [slashCommand = '', , drillFailure = '', reproduced = ''] = blocksOf('text');
+const drillFile = 'test/netsplit/mailer.drill.exs';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 const env = { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS };
@@ -41,8 +42,8 @@ const step = story('chat', {
     writeProject({ 'User/chatLanguageModels.json': '[{ "name": "Scripted", "vendor": "scripted" }]' }, profile.userData);
     cpSync('examples/polls', folder, { recursive: true });
     writeProject({ 'lib/gossip.ex': gossip, '../outside.ex': mailer, '.vscode/settings.json': '{}' }, folder);
-    const commit = 'git init -q && git add . && git -c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm a';
-    execFileSync('sh', ['-c', commit], { cwd: folder });
+    const commit = 'git init -qb main && git add . && git -c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -qm a';
+    execFileSync('sh', ['-c', `${commit} && git checkout -qb reminders`], { cwd: folder });
   },
 });
 
@@ -149,7 +150,8 @@ step('Review My Changes leaves Ask mode and sends nothing; once sent, a serious 
       ...outside.map((each) => ({ ...suspected, path: each })),
     ),
   );
-  for (const part of ['Try to refute', slashCommand.replace('/netsplit-review', '').trim()]) assert.ok(text.includes(part), part);
+  for (const part of ['Try to refute', ...slashCommand.replace('/netsplit-review', '').split('…')])
+    assert.ok(text.includes(part.trim()), part);
   assert.ok(tools.includes('mcp_netsplit_check') && !tools.includes('mcp_netsplit_drill'), tools.join());
   const expected = [/^Underlined at line 1\./, /^Underlined at line 3\./, /^Nothing was marked.*`quote` is not in the file/s];
   for (const [index, result] of [...expected, ...outside.map(() => /no text file in the workspace/)].entries())
@@ -182,11 +184,10 @@ step('the hover has the assistant’s words as plain text, and its link leads th
   await workbench.run('MCP: List Servers');
   await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText: /Netsplit.*Stopped/ }).waitFor();
   await workbench.page.keyboard.press('Escape');
-  const file = 'test/netsplit/mailer.drill.exs';
   const { text, results } = await send(
     [
-      ['create_file', { filePath: path.join(folder, file), content: drill }],
-      ['netsplit_drill', { files: [file], offline: true }],
+      ['create_file', { filePath: path.join(folder, drillFile), content: drill }],
+      ['netsplit_drill', { files: [drillFile], offline: true }],
     ],
     async () => {
       // VS Code asks before the run, and again before it passes the result to the model.
@@ -194,7 +195,7 @@ step('the hover has the assistant’s words as plain text, and its link leads th
       await response().getByText('Allow Without Review in this Session').click(labTimeout);
     },
   );
-  assert.match(text, /## Method.*An assistant suspects this bug.*lib\/mailer\.ex:3: \*\*Twice.*Steps: Each node sends\./s);
+  assert.match(text, /## Method.*An assistant suspects this bug.*`outcome`.*lib\/mailer\.ex:3: \*\*Twice.*Steps: Each node sends\./s);
   const result = results.at(-1) ?? '';
   assert.match(result, /drill-assertion-fails/);
   for (const part of drillFailure.split('…')) assert.ok(result.includes(part.trim()), `${part}\n\n${result}`);
@@ -228,6 +229,43 @@ step('Review This File saves the file; a suspicion goes when it is dismissed or 
 });
 
 step('a finding with a fix does not offer the assistant', () => assertNotOffered('tally.ex'));
+
+step('an outcome changes only its suspicion, and the hover’s link ends on the page of the failure', async () => {
+  const passing = 'test/netsplit/polls.race.exs';
+  const outcome = (line: number, reproduced: boolean, file: string) => ({ path: suspected.path, outcome: { line, reproduced, file } });
+  const reminder = { ...serious, line: 5, title: 'Each node sends its own reminder' };
+  const others = [
+    { ...minor, line: 3, rating: 'serious', title: 'Refuted' },
+    { ...serious, line: 8, quote: 'defp deliver(user)', title: 'Untried' },
+  ];
+  const refused = ['test/netsplit/absent.drill.exs', 'lib/mailer.ex', '../test/netsplit/outside.drill.exs'];
+  writeProject({ '../test/netsplit/outside.drill.exs': drill }, folder);
+  await workbench.open('mailer.ex');
+  await workbench.run('Netsplit: Review This File with the Assistant');
+  const { results } = await send(
+    marking(
+      { ...suspected, suspicions: [reminder, ...others] },
+      ...refused.map((file) => outcome(8, true, file)),
+      outcome(5, true, drillFile),
+      { ...outcome(3, false, passing), suspicions: [] },
+    ),
+  );
+  for (const result of results.slice(-5, -2)) assert.match(result, /`file` must be a `.race.exs` or `.drill.exs` file that exists/);
+  await workbench.run('View: Focus Problems');
+  for (const text of [reproduced.trim(), 'Suspected, not reproduced: Untried']) await problem(text).waitFor();
+  await problem(`did not reproduce, as ${passing} passed: Refuted`).locator('.codicon-info').waitFor();
+  await workbench.run('View: Toggle Panel Visibility');
+
+  await workbench.open('mailer.ex');
+  const link = workbench.hover().getByText('Run that file in the Testing view');
+  await workbench.point(squiggle(), workbench.hover().getByText(reproduced.trim()), link);
+  await link.click();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await shown().getByText('Mailer.remind(:ann)) == :skipped').first().waitFor(labTimeout);
+  await shown().getByRole('button', { name: title }).waitFor();
+  await workbench.picture('suspicion reproduced');
+  await closeDrillPage();
+});
 
 step('the failure page prefills the chat with the race file and its steps', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();

@@ -45,7 +45,8 @@ async function describeSubject(subject: InvestigationSubject, files: PromptFiles
 }
 
 function leadOf({ rule, isReproduced }: InvestigationSubject): string {
-  if (rule === suspicionRule) return 'An assistant suspects this bug. It is not reproduced, and may be wrong.';
+  if (rule === suspicionRule)
+    return 'An assistant suspects this bug. It is not reproduced, and may be wrong. If you have the tool `netsplit_mark_suspicions`, report the `outcome` of your race or drill with it before you fix anything.';
   if (!isReproduced) return '`check` reported this finding, which is not yet reproduced.';
   const rerun = twoNodesRuns.get(rule);
   if (!rerun) return 'A run showed this failure. If it has no race or drill file yet, write one.';

@@ -22,10 +22,7 @@ export const registerAssistantReviews = (client: BaseLanguageClient, findChange:
 
 /** `source` is the repository, if the command comes from the Source Control view. */
 async function reviewChange(source: unknown, findChange: FindChange | undefined): Promise<void> {
-  const root =
-    isRecord(source) && source.rootUri instanceof Uri
-      ? source.rootUri
-      : (await chooseFolder('Folder whose change to review', 'Open the folder of your project first.'))?.uri;
+  const root = await folderToReview(isRecord(source) && source.rootUri instanceof Uri ? source.rootUri : undefined);
   if (!root || !(await saveWhere(({ uri }) => pathWithin(root, uri) !== undefined))) return;
   const isOnlyFolder = workspace.workspaceFolders?.every(({ uri }) => `${uri}` === `${root}`);
   const folder = isOnlyFolder ? undefined : root.fsPath;
@@ -39,6 +36,14 @@ async function reviewChange(source: unknown, findChange: FindChange | undefined)
   void window
     .showInformationMessage(found, 'List the Files to Read First')
     .then((choice) => choice && commands.executeCommand('netsplit.review'));
+}
+
+/** A repository may reach above the workspace. The review then covers only the open folder, since nothing else can be underlined. */
+async function folderToReview(repository: Uri | undefined): Promise<Uri | undefined> {
+  if (repository && workspace.getWorkspaceFolder(repository)) return repository;
+  const [only, another] = workspace.workspaceFolders?.filter(({ uri }) => repository && pathWithin(repository, uri) !== undefined) ?? [];
+  if (repository && !another) return only?.uri ?? repository;
+  return (await chooseFolder('Folder whose change to review', 'Open the folder of your project first.'))?.uri;
 }
 
 /** `file` is a `Uri` from the context menu, or its string. */

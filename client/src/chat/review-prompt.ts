@@ -1,20 +1,34 @@
 /** What the editor adds to the prompt of a review: which change or files to read, and what Netsplit knows of them. */
+import { countWithNoun } from '../../../core/text/words';
 import type { FileContext } from '../../../core/workspace/protocol';
 import { quotedPath, quoteForPrompt } from '../../../design/assistant/quote';
 
-/** `base` is the commit at which the branch left the main branch. */
-export type Change = { readonly kind: 'uncommitted' } | { readonly kind: 'branch'; readonly base: string };
+/**
+ * `files` counts the changed and new files in the folder. `base` is the commit at which the branch left the main branch or, on the main
+ * branch, the last one that was pushed. The other kinds have no such commit.
+ */
+export type Change = { readonly files: number } & (
+  | { readonly kind: 'uncommitted' | 'first-commit' }
+  | { readonly kind: 'branch'; readonly base: string; readonly isMain: boolean }
+);
 
 /** Returns undefined if the folder has no change, and rejects if git fails. */
 export type FindChange = (folder: string) => Promise<Change | undefined>;
 
 /** `folder` is for a workspace in which the assistant could take the wrong one. */
 export function changeFacts(change: Change | undefined, folder?: string): string {
-  const where = folder === undefined ? '' : ` It is in this folder:\n\n${quotedPath(folder)}`;
+  const where = folder === undefined ? '' : ` Run git in this folder, and pass absolute paths to tools:\n\n${quotedPath(folder)}`;
   if (!change) return `Review my change.${where}`;
-  return change.kind === 'branch'
-    ? `Review my change: this branch since its merge base (\`git diff ${change.base} HEAD\`).${where}`
-    : `Review my change: the working tree against git HEAD, with new files (\`git status\`, \`git diff HEAD\`).${where}`;
+  const [scope, command] = scopeOf(change);
+  return `Review my change, ${countWithNoun(change.files, 'file')}: ${scope} (\`${command}\`), with new files (\`git ls-files --others --exclude-standard\`).${where}`;
+}
+
+/** These commands list only the folder that they run in, with paths relative to it. */
+function scopeOf(change: Change): readonly [words: string, command: string] {
+  if (change.kind === 'first-commit') return ['everything, as git has no commit yet', 'git ls-files'];
+  if (change.kind !== 'branch') return ['what is uncommitted, as git shows no merge base', 'git diff --relative HEAD'];
+  const words = change.isMain ? 'what is not pushed or not committed' : 'this branch since its merge base, and what is uncommitted';
+  return [words, `git diff --relative ${change.base}`];
 }
 
 export const listFacts = (names: readonly string[]): string => `Review these files, in this order:\n\n${quotedPath(names.join('\n'))}`;

@@ -22,7 +22,7 @@ import { createRunner, type Runner } from './runner';
 import { createRunScheduler, type RunOptions, type RunWatcher } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
-import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
+import { type RunKind, runFileCommand, runKinds, type ToolName, toolNames, tools } from './tools';
 import { builtInItemId, childrenOf, createTree, isFileBacked, rootOf, toolOf, withDescendants } from './tree';
 
 const commandIdsByTool = {
@@ -72,7 +72,7 @@ function registerBrowserStubs(): readonly Disposable[] {
       drillFindingCommand,
       async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
     ),
-    commands.registerCommand(verifyCommand, () => canRun(undefined)),
+    ...[verifyCommand, runFileCommand].map((id) => commands.registerCommand(id, () => canRun(undefined))),
     commands.registerCommand(openHistoryCommand, () => {
       void window.showErrorMessage('A browser cannot draw a drill history. Open it on a desktop or in a codespace.');
     }),
@@ -165,12 +165,13 @@ function registerRuns(
     const saved = await saveForFinding(file);
     if (!saved) return;
     if (saved.hasPlaceholder) return void window.showInformationMessage('Replace each TODO, then run the drill with the button beside it.');
-    await runDrillFile(saved.uri);
+    await runFile(saved.uri);
   }
 
-  function runDrillFile(file: Uri, watcher?: RunWatcher): Promise<void> {
-    const why = 'The drill file is not in a Mix project of this workspace. Open its project’s folder to run it.';
-    return runFound('drill', `file ${file}`, why, watcher ? { watcher } : {});
+  function runFile(file: Uri, watcher?: RunWatcher): Promise<void> {
+    const tool = file.path.endsWith('.race.exs') ? 'race' : 'drill';
+    const why = `The ${tool} file is not in a Mix project of this workspace. If it still exists, open its project’s folder to run it.`;
+    return runFound(tool, `file ${file}`, why, watcher ? { watcher } : {});
   }
 
   const parts = [
@@ -191,6 +192,7 @@ function registerRuns(
       commands.registerCommand(commandIdsByTool[tool].unwritten, () => runChosen(tool, () => chooseInProject(tool))),
     ),
     commands.registerCommand(drillFindingCommand, drillFinding),
+    commands.registerCommand(runFileCommand, (file: Uri) => runFile(file)),
     commands.registerCommand(openHistoryCommand, async (file?: unknown) => {
       await tree.settled();
       await openHistory(
@@ -201,5 +203,5 @@ function registerRuns(
       );
     }),
   ];
-  return { parts, runDrillFile };
+  return { parts, runDrillFile: runFile };
 }

@@ -78,6 +78,9 @@ export const builtInItems: readonly BuiltInItem[] = [
   { kind: 'deploy', label: 'Drill a deploy…', argument: '--no-files' },
 ];
 
+/** Runs a race or drill file, given as a `Uri`, as the Testing view does. */
+export const runFileCommand = '_netsplit.runLabFile';
+
 export const toolNames: readonly ToolName[] = ['race', 'drill'];
 
 export const runKinds = Object.keys(tools) as readonly RunKind[];

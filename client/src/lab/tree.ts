@@ -38,7 +38,7 @@ export const declarationItemId = (tool: ToolName, file: Uri, name: string): stri
 
 export const builtInItemId = (kind: BuiltInItem['kind'], root: Uri | string): string => `${kind} ${root}`;
 
-const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.][^/]*)+\.(?:race|drill)\.exs$/.test(path);
+export const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.][^/]*)+\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
   uri.scheme === 'file' && (isLabFile(uri) || isManifestOrConfig(uri)) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
 

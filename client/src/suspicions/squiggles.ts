@@ -1,4 +1,4 @@
-/** Shows an assistant's suspicions as warnings. They live only in this window, and each goes when its line changes. */
+/** Shows an assistant's suspicions and their outcomes. They live only in this window, and each goes when its line changes. */
 import {
   CodeAction,
   CodeActionKind,
@@ -18,13 +18,15 @@ import {
 import { hasChat } from '../chat/availability';
 import { investigateCommand } from '../chat/investigate';
 import { subjectOfSuspicion } from '../chat/subjects';
+import { runFileCommand } from '../lab/tools';
 import { movedLine } from '../ui/moved-line';
 import { suspicionMarkdown } from './hover';
 import type { Suspicion } from './input';
+import { indexOfReported, type Outcome, type ReportedOutcome, suspicionMessage } from './outcome';
 
 const dismissCommand = '_netsplit.dismissSuspicion';
 const reproduceCommand = '_netsplit.reproduceSuspicion';
-const reproduceTitle = 'Reproduce with the assistant';
+const runCommand = '_netsplit.runSuspicionFile';
 
 interface Mark {
   readonly id: number;
@@ -32,11 +34,15 @@ interface Mark {
   /** The text of the suspected line, without its indentation. */
   readonly text: string;
   readonly range: Range;
+  /** `uri` is that of the race or drill file. */
+  readonly outcome?: Outcome & { readonly uri: Uri };
 }
 
 export interface SuspicionSquiggles extends Disposable {
   /** Replaces all suspicions of the document. */
   replace(document: TextDocument, suspicions: readonly Suspicion[]): void;
+  /** Sets the outcome of one suspicion, which ran the file `ran`. Returns what to correct if that suspicion is not found. */
+  conclude(document: TextDocument, outcome: ReportedOutcome, ran: Uri): string | undefined;
 }
 
 export function createSuspicionSquiggles(): SuspicionSquiggles {
@@ -91,6 +97,10 @@ export function createSuspicionSquiggles(): SuspicionSquiggles {
       );
       return subjects.length > 0 && commands.executeCommand(investigateCommand, subjects);
     }),
+    commands.registerCommand(runCommand, (id: number) => {
+      const file = [...marksByFile.values()].flat().find((mark) => mark.id === id)?.outcome?.uri;
+      return file && commands.executeCommand(runFileCommand, file);
+    }),
     languages.registerHoverProvider(
       { pattern: '**' },
       {
@@ -119,6 +129,20 @@ export function createSuspicionSquiggles(): SuspicionSquiggles {
       });
       publish(document.uri, marks);
     },
+    conclude({ uri }, reported, ran) {
+      const marks = marksOf(uri);
+      const index = indexOfReported(
+        reported,
+        marks.map(({ suspicion: { title }, range }) => ({ title, line: range.start.line + 1 })),
+      );
+      if (typeof index === 'string') return index;
+      const outcome = { isReproduced: reported.isReproduced, file: workspace.asRelativePath(ran), uri: ran };
+      publish(
+        uri,
+        marks.map((mark, each) => (each === index ? { ...mark, outcome } : mark)),
+      );
+      return undefined;
+    },
   };
 }
 
@@ -141,16 +165,26 @@ function codeRangeAt(document: TextDocument, line: number): Range {
 }
 
 /** VS Code shows a message as plain text. */
-function diagnosticOf({ suspicion: { title }, range }: Mark): Diagnostic {
-  const message = `Suspected, not reproduced: ${title}`;
-  return Object.assign(new Diagnostic(range, message, DiagnosticSeverity.Warning), { source: 'netsplit assistant' });
+function diagnosticOf({ suspicion: { title }, range, outcome }: Mark): Diagnostic {
+  const severity = outcome?.isReproduced === false ? DiagnosticSeverity.Information : DiagnosticSeverity.Warning;
+  return Object.assign(new Diagnostic(range, suspicionMessage(title, outcome), severity), { source: 'netsplit assistant' });
 }
 
-/** Only the link's part is trusted, and it has none of the assistant's words. */
-function hoverPartsOf({ id, suspicion }: Mark): MarkdownString[] {
-  const link = new MarkdownString(`[${reproduceTitle}](command:${reproduceCommand}?${encodeURIComponent(`[${id}]`)})`);
-  link.isTrusted = { enabledCommands: [reproduceCommand] };
-  return [new MarkdownString(suspicionMarkdown(suspicion)), ...(hasChat() ? [link] : [])];
+/** What the user can do next. Each command takes the mark's id. */
+function nextStepsOf({ outcome }: Mark): readonly (readonly [title: string, command: string])[] {
+  return [
+    ...(outcome ? [['Run that file in the Testing view', runCommand] as const] : []),
+    ...(hasChat() && !outcome?.isReproduced ? [['Reproduce with the assistant', reproduceCommand] as const] : []),
+  ];
+}
+
+/** Only the links' parts are trusted, and they have none of the assistant's words. */
+function hoverPartsOf(mark: Mark): MarkdownString[] {
+  const links = nextStepsOf(mark).map(([title, command]) => {
+    const link = new MarkdownString(`[${title}](command:${command}?${encodeURIComponent(`[${mark.id}]`)})`);
+    return Object.assign(link, { isTrusted: { enabledCommands: [command] } });
+  });
+  return [new MarkdownString(suspicionMarkdown(mark.suspicion)), ...links];
 }
 
 function actionsOf(uri: Uri, mark: Mark): readonly CodeAction[] {
@@ -159,5 +193,8 @@ function actionsOf(uri: Uri, mark: Mark): readonly CodeAction[] {
       diagnostics: [diagnosticOf(mark)],
       command: { title, command, arguments: given },
     });
-  return [...(hasChat() ? [actionOf(reproduceTitle, reproduceCommand, mark.id)] : []), actionOf('Dismiss', dismissCommand, uri, mark.id)];
+  return [
+    ...nextStepsOf(mark).map(([title, command]) => actionOf(title, command, mark.id)),
+    actionOf('Dismiss', dismissCommand, uri, mark.id),
+  ];
 }

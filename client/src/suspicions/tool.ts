@@ -1,7 +1,11 @@
-/** The language-model tool with which a chat assistant reports its suspicions about one file. */
+/** The language-model tool with which a chat assistant reports its suspicions about one file, or the outcome of one. */
 import { Disposable, LanguageModelTextPart, LanguageModelToolResult, lm, type TextDocument, Uri, workspace } from 'vscode';
+import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { isRecord } from '../../webview/messages';
+import { isLabFile } from '../lab/tree';
+import { exists } from '../workspace/folders';
 import { checkSuspicions } from './input';
+import { checkOutcome } from './outcome';
 import { createSuspicionSquiggles, type SuspicionSquiggles } from './squiggles';
 
 export function registerSuspicionTool(): Disposable {
@@ -18,19 +22,34 @@ export function registerSuspicionTool(): Disposable {
 }
 
 const refusal = (...problems: readonly string[]): string =>
-  ['Nothing was marked. Correct this, and call again with all suspicions:', ...problems].join('\n');
+  ['Nothing was marked. Correct this, and call again with all arguments:', ...problems].join('\n');
 
 async function mark(input: unknown, squiggles: SuspicionSquiggles): Promise<string> {
   if (!isRecord(input) || typeof input.path !== 'string') return refusal('`path` must be a string: the path of the reviewed file.');
   const [document, another] = await workspaceDocumentsAt(input.path);
   if (!document) return refusal('`path` is no text file in the workspace. Give it relative to the workspace folder, or absolute.');
   if (another) return refusal('`path` exists in several workspace folders. Give its absolute path.');
+  if (input.outcome !== undefined && input.outcome !== null) return conclude(document, input, squiggles);
   const checked = checkSuspicions(input.suspicions, document.getText());
   if ('problems' in checked) return refusal(...checked.problems);
   const serious = checked.suspicions.filter(({ rating }) => rating === 'serious');
   squiggles.replace(document, serious);
   const marked = serious.length > 0 ? `Underlined at line ${serious.map(({ line }) => line).join(', ')}.` : 'Nothing is underlined.';
   return `${marked} Earlier suspicions of this file are removed. Minor ones are never underlined, so list them in the chat.`;
+}
+
+/** Models tend to fill in every argument, so an empty `suspicions` beside an outcome is ignored. */
+async function conclude(document: TextDocument, input: Readonly<Record<string, unknown>>, squiggles: SuspicionSquiggles): Promise<string> {
+  if (Array.isArray(input.suspicions) && input.suspicions.length > 0) return refusal('Pass `outcome` without `suspicions`.');
+  const outcome = checkOutcome(input.outcome);
+  if (typeof outcome === 'string') return refusal(outcome);
+  const folder = workspace.getWorkspaceFolder(document.uri);
+  const ran = (await workspaceDocumentsAt(outcome.file)).find(({ uri }) => workspace.getWorkspaceFolder(uri)?.index === folder?.index)?.uri;
+  // A deleted file can still have a document.
+  if (!ran || !isLabFile(ran) || isFetchedOrBuilt(workspace.asRelativePath(ran, false)) || !(await exists(ran)))
+    return refusal('`file` must be a `.race.exs` or `.drill.exs` file that exists in this project’s `test/netsplit`.');
+  const problem = squiggles.conclude(document, outcome, ran);
+  return problem ? refusal(problem) : 'The underline shows this outcome, and lets the user run the file. Other suspicions are kept.';
 }
 
 /** Opens the files of the workspace that a path may mean. With several folders, a relative path may start with a folder's name. */
