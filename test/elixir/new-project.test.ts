@@ -10,6 +10,7 @@ import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, outcomeOf, read, write } from '../cli/netsplit';
 import { startDrill } from '../support/lab-cli';
+import { mixNew } from '../support/mix-new';
 import { quickCompiling } from '../support/quick-compiling';
 import { fetchRa, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
@@ -20,11 +21,7 @@ const envIn = (cwd: string) => ({ TMPDIR: path.dirname(cwd), MIX_BUILD_PATH: pat
 const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, envIn(cwd));
 const mixOnRa = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { ...envIn(cwd), PATH: raPath });
 
-function newProject(t: TestContext, ...flags: readonly string[]): string {
-  const parent = directory(t, {});
-  mix(parent, 'new', 'shop', ...flags);
-  return path.join(parent, 'shop');
-}
+const newProject = (t: TestContext, ...flags: readonly string[]): string => mixNew(directory(t, {}), 'shop', ...flags);
 
 /** Generates every recipe that depends on exactly `packages`, named after its option and kind. Returns their number. */
 async function addRecipes(cwd: string, packages: readonly string[], except = ''): Promise<number> {

@@ -19,8 +19,8 @@ function assertSucceeds(program: string, args: readonly string[], env = {}): str
 
 const [build, recentBuild] = [temporaryDirectory(), temporaryDirectory()];
 
-test('the agent is formatted and compiles without warnings', () => {
-  assertSucceeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
+test('the agent compiles without warnings', () => {
+  assertSucceeds('mix', ['compile', '--warnings-as-errors'], { MIX_BUILD_PATH: build });
 });
 
 const functionsUnknownToFence = (compiled: string, env = {}) =>

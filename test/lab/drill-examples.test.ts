@@ -1,6 +1,6 @@
 /** Drills Netsplit's own suggested and generated code on real nodes: the election of examples/election, and the inventory on `:ra`. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
@@ -8,6 +8,7 @@ import { scenarios } from '../../lab/drill/scenarios/index';
 import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/history/drill';
 import { bundle, outcomeOf, netsplit as runCommand } from '../cli/netsplit';
 import { labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
+import { mixNew } from '../support/mix-new';
 import { fetchRa, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
 
@@ -124,9 +125,7 @@ describe('drills of suggested and generated code', { concurrency: 2 }, () => {
   });
 
   test('the generated inventory on :ra loses no acknowledged write in any scenario', withRa, async () => {
-    const parent = temporaryDirectory();
-    execFileSync('mix', ['new', 'shop', '--sup'], { cwd: parent, env: labEnv });
-    const cwd = writeProject({ 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 3\n' }, path.join(parent, 'shop'));
+    const cwd = writeProject({ 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 3\n' }, mixNew(temporaryDirectory(), 'shop', '--sup'));
     await netsplit(cwd, 0, 'decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply');
     fetchRa(cwd);
     fetchStandIn(cwd, 'libcluster');
