@@ -206,12 +206,12 @@ for (const end of ['the call is cancelled', 'the client disconnects', 'the serve
 test('a run that outlasts `wait` answers later, and follows the editor’s settings and shell', async (t) => {
   const NETSPLIT_MCP_ENV = JSON.stringify({ race: { SHOP: 'of races' }, drill: { SHOP: 'of drills' } });
   const NETSPLIT_MCP_SHELL = path.join(temporaryDirectory(), 'shell');
-  const reply = JSON.stringify({ variables: { ...labEnv, SHOP: 'of the shell', MALL: 'of the shell' } });
+  const reply = JSON.stringify({ variables: { ...labEnv, SHOP: 'of the shell', MALL: 'of the shell', NODE_OPTIONS: '--refused-by-node' } });
   const editor = createServer((socket) => socket.once('data', () => socket.end(reply))).listen(NETSPLIT_MCP_SHELL);
   t.after(() => editor.close());
   const { drill, tool } = await connect(t, root, ['--offline'], { NETSPLIT_MCP_ENV, NETSPLIT_MCP_SHELL });
   const steps =
-    'assert on(:a, {System.get_env("SHOP"), System.get_env("MALL")}) == {"of drills", "of the shell"}\nassert on(:a, System.cmd("true", []))';
+    'assert on(:a, {System.get_env("SHOP"), System.get_env("MALL"), System.get_env("NODE_OPTIONS")}) == {"of drills", "of the shell", "--refused-by-node"}\nassert on(:a, System.cmd("true", []))';
   write(root, { 'ledger/env.drill.exs': `version 4\ndrill "env" do\nnodes 2\nsteps do\n${steps}\nend\nend\n` });
   const request = { files: ['env.drill.exs'], offline: false };
   const first = await drill({ ...request, wait: 0 });

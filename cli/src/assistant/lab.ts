@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { mcpVariablesName } from '../../../core/text/lab-variables';
+import { mcpVariablesName, withOwnNodeOptions } from '../../../core/text/lab-variables';
 import { Failure } from '../failure';
 import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
 import { editorVariables, shellEnvironment } from './editor-variables';
@@ -70,14 +70,19 @@ export async function runLab<Json>(
   const args = [tool, ...toCommandLineFlags(settings), '--format=events', '--', ...files];
   const reword = (message: string) => rewordForTool(message, tool, request);
   const variables = editorVariables(tool, request, directory, namedFiles(request, directory));
-  const shell = await shellEnvironment(directory, signal);
+  const waiting = setInterval(() => progress('Waiting for the prompt of the user’s shell. VS Code may ask them about it.'), heartbeatMs);
+  const shell = await shellEnvironment(directory, signal).finally(() => clearInterval(waiting));
   signal.throwIfAborted();
 
   // Spawn this same bundle: it includes the command, and the extension ships no separate CLI. The child stops when the IPC channel closes,
   // even if this process is killed.
   const child = spawn(process.execPath, [__filename, ...args], {
     cwd: directory,
-    env: { ...shell, ...variables, [mcpVariablesName]: undefined, ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE },
+    env: {
+      ...withOwnNodeOptions({ ...shell, ...variables }, process.env),
+      [mcpVariablesName]: undefined,
+      ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE,
+    },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });
   const stop = () => child.kill('SIGTERM');

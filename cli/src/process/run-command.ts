@@ -1,4 +1,5 @@
 /** Runs a command with a `Host` built from this process, and sets the exit status from its result. */
+import { projectNodeOptionsName } from '../../../core/text/lab-variables';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../terminal/host';
 import { openStatusLine } from '../terminal/status-line';
@@ -36,7 +37,16 @@ const host: Host = {
   statusLine,
 };
 
+/** Undoes `withOwnNodeOptions`. This Node has read its options already. */
+function restoreNodeOptions(): void {
+  const options = process.env[projectNodeOptionsName];
+  delete process.env[projectNodeOptionsName];
+  if (options) process.env.NODE_OPTIONS = options;
+  else if (options === '') delete process.env.NODE_OPTIONS;
+}
+
 export function runAsProcess(run: (args: readonly string[], host: Host) => Promise<ExitStatus>, args: readonly string[]): void {
+  restoreNodeOptions();
   run(args, host).then(
     (status) => {
       statusLine?.erase();

@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';
+import { withOwnNodeOptions } from '../../../core/text/lab-variables';
 import { withEditorWording } from '../../webview/wording';
 import { refsIn } from '../drill/refs.node';
 import { parseExploreList } from '../drill/survey';
@@ -28,7 +29,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext, 
   ): Promise<string> {
     const child = spawn(process.execPath, [program, tool, ...args, '--format', format], {
       cwd,
-      env: { ...(shell ?? process.env), ...env, ELECTRON_RUN_AS_NODE: '1' },
+      env: { ...withOwnNodeOptions({ ...(shell ?? process.env), ...env }, process.env), ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let errors = '';

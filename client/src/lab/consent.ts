@@ -130,7 +130,7 @@ async function askOnce(
     await workspaceState.update(key, terms);
   }
   try {
-    const progress = { location: ProgressLocation.Window, title: 'Reading your shell’s variables' };
+    const progress = { location: ProgressLocation.Window, title: 'Reading your shell’s variables: waiting for its prompt' };
     const shell = await window.withProgress(progress, (_, progressToken) => cli.environment(root, token ?? progressToken));
     return { tool, cwd: root.fsPath, args, env, shell };
   } catch (error) {
