@@ -2,5 +2,6 @@
 # A message ends with two NUL bytes.
 [ -p "$NETSPLIT_PIPE" ] || exit 1
 exec 3<>"$NETSPLIT_PIPE"
-/usr/bin/env -0 >&3 || printf '\0' >&3
+# On macOS, a write of more than 8 kB blocks before it wakes the reader, so dd writes small pieces.
+{ /usr/bin/env -0 || printf '\0'; } | PATH=/bin:/usr/bin:$PATH dd bs=512 >&3 2>/dev/null || printf '\0' >&3
 printf '\0' >&3
