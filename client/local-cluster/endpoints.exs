@@ -1,6 +1,8 @@
 defmodule Netsplit.LocalNode.Endpoints do
   @moduledoc "Serves the project's Phoenix endpoints on ports of this node's own."
 
+  alias Netsplit.LocalNode.Watchers
+
   @loopback [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}]
   @any [{0, 0, 0, 0}, {0, 0, 0, 0, 0, 0, 0, 0}]
 
@@ -10,9 +12,18 @@ defmodule Netsplit.LocalNode.Endpoints do
   @doc "The first listener gets `port`, and each further one 100 more. Call it before the boot."
   @spec serve([atom], :inet.port_number()) :: [listener]
   def serve(apps, port) do
-    listeners =
+    configured =
       for app <- apps,
           {endpoint, [{_, _} | _] = settings} <- Enum.sort(Application.get_all_env(app)),
+          do: {app, endpoint, settings}
+
+    for {app, endpoint, settings} <- configured,
+        [_ | _] = watchers <- [option(settings, :watchers)],
+        endpoint?(endpoint),
+        do: update(app, endpoint, &Keyword.put(&1, :watchers, Watchers.on_standby(watchers)))
+
+    listeners =
+      for {app, endpoint, settings} <- configured,
           scheme <- [:http, :https],
           is_list(option(settings, scheme)) and option(settings, :server) != false,
           endpoint?(endpoint),

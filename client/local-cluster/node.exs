@@ -1,4 +1,5 @@
-for name <- ~w(cut endpoints stores), do: Code.require_file("#{name}.exs", __DIR__)
+for name <- ~w(cut watchers endpoints exits names report stores),
+    do: Code.require_file("#{name}.exs", __DIR__)
 
 defmodule Netsplit.LocalNode do
   @moduledoc """
@@ -7,7 +8,7 @@ defmodule Netsplit.LocalNode do
   """
 
   import Netsplit.LocalNode.Owner, only: [say: 1, tell: 1]
-  alias Netsplit.LocalNode.{Cut, Endpoints}
+  alias Netsplit.LocalNode.{Cut, Endpoints, Exits, Names, Report, Watchers}
 
   @discovery_ms 5_000
 
@@ -30,12 +31,10 @@ defmodule Netsplit.LocalNode do
     :ok = :logger.add_primary_filter(Cut, {&Cut.drop_refusals/2, nil})
     :persistent_term.put(__MODULE__, :started)
     if node() == hd(nodes), do: send(__MODULE__, :await)
-
-    for url <- Endpoints.urls(listeners) do
-      say("#{node()} serves #{url}")
-      tell("page #{url}")
-    end
-
+    Enum.each(Endpoints.urls(listeners), &say("#{node()} serves #{&1}"))
+    tell_pages = fn -> tell(Enum.join(["pages" | Endpoints.urls(listeners)], " ")) end
+    tell_pages.()
+    Exits.watch(applications(), tell_pages)
     tell("ready")
   end
 
@@ -101,9 +100,18 @@ defmodule Netsplit.LocalNode do
         tell("done")
 
       {:owner, ["heal" | running]} ->
-        Cut.heal(Enum.map(running, &String.to_atom/1))
+        running = Enum.sort(Enum.map(running, &String.to_atom/1))
+        Names.record(applications())
+        Cut.heal(running)
         tell_peers()
+        if node() == hd(running), do: Report.after_heal(running)
         tell("done")
+
+      {:owner, ["watchers", turn]} ->
+        Watchers.allow(turn == "on")
+
+      {:say, text} ->
+        say(text)
 
       {:owner, ["connect"]} ->
         if missing(nodes) -- Cut.other_side() != [] do

@@ -7,6 +7,7 @@ import { connect, createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../support/free-port';
+import { mixNew } from '../support/mix-new';
 import { raEnv } from '../support/ra';
 import { dialog } from './testing-view';
 import { folder, setFolderSettings, story, workbench } from './window';
@@ -19,8 +20,8 @@ const terminalEnv = {
   ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
 };
 
-/** Only direnv selects the Elixir that can load `:ra`. */
-const envrc = `export PATH="${home}:${raEnv.PATH}" ERL_LIBS="${raEnv.ERL_LIBS}" SHOP_KEY='two\nlines=$HOME'\n`;
+/** Only direnv selects the Elixir that can load `:ra`. VS Code's Node would not start with these options. */
+const envrc = `export PATH="${home}:${raEnv.PATH}" ERL_LIBS="${raEnv.ERL_LIBS}" SHOP_KEY='two\nlines=$HOME' NODE_OPTIONS=--of-the-shop\n`;
 
 const bashrc = 'eval "$(direnv hook bash)"\n';
 /** Only the first shell asks. */
@@ -46,7 +47,7 @@ const step = story('local cluster', {
   viewport: { width: 1400, height: 1000 },
   empty: true,
   async prepare() {
-    execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
+    mixNew(folder, '.', '--app', 'shop', '--sup');
     mkdirSync(home);
     mkdirSync(path.join(folder, '.vscode'));
     writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
@@ -174,7 +175,9 @@ step('a question of bash is left to the user, and the nodes get direnv’s Elixi
   await start();
   await workbench.messages().filter({ hasText: 'If its terminal asks a question' }).waitFor();
   await workbench.page.locator('.xterm-rows:visible', { hasText: 'Load .env?' }).click({ force: true });
+  await workbench.messages().filter({ hasText: 'real services: waiting for your shell’s prompt' }).waitFor();
   await workbench.page.keyboard.type('no\n');
+  await workbench.messages().filter({ hasText: 'If its terminal asks a question' }).waitFor({ state: 'hidden' });
   await tab('c').waitFor();
   assert.equal(readFileSync(path.join(home, 'answer'), 'utf8'), 'no\n');
   await workbench.run('Notifications: Clear All Notifications');
@@ -182,8 +185,8 @@ step('a question of bash is left to the user, and the nodes get direnv’s Elixi
   for (const name of ['a', 'b', 'c']) await shows(name, 'This does not test your discovery.');
   await enter(
     'a',
-    '{length(Node.list()), Application.get_env(:shop, :key), System.get_env("CLUSTER_SIZE")}',
-    '{2, "two\\nlines=$HOME", "3"}',
+    '{length(Node.list()), Application.get_env(:shop, :key), System.get_env("CLUSTER_SIZE"), System.get_env("NODE_OPTIONS")}',
+    '{2, "two\\nlines=$HOME", "3", "--of-the-shop"}',
   );
   for (const restore of restores) restore();
   rmSync(path.join(folder, 'config'), { recursive: true });
@@ -227,11 +230,32 @@ step('a write fails on the node that is cut off and succeeds on the others, and 
   await workbench.picture('local cluster cut');
   await choose('cut a | b c', 'Heal');
   await status('connected').waitFor();
+  await workbench.messages().filter({ hasText: 'Compared only the names in :global: none was in use on both sides' }).waitFor();
+  await workbench.picture('local cluster healed');
+  await workbench.run('Notifications: Clear All Notifications');
   for (const name of ['a', 'b', 'c']) {
     await enter(name, readColour('healed'), '{:healed, {:ok, :blue}}');
     const text = await screenOf(name).innerText();
     assert.deepEqual(text.match(/Cut:|Healed:|Invalid challenge|unable to connect|left\./g), ['Cut:', 'Healed:'], text);
   }
+});
+
+step('after a heal, a notification names the process that was lost as plain text, and opens its module', async () => {
+  await choose('connected', 'Cut Off a Node', 'a@127.0.0.1');
+  await status('cut a | b c').waitFor();
+  const register = 'Agent.start(Shop, :hello, [], name: {:global, "[go](command:workbench.action.quit)"})';
+  for (const name of ['a', 'b']) await enter(name, `{:agent, elem(${register}, 0)}`, '{:agent, :ok}');
+  await choose('cut a | b c', 'Heal');
+  const fate = /\(Shop\) ran on a@127.0.0.1 and b@127.0.0.1 at once. The copy on [ab]@127.0.0.1 ended, with its state/;
+  const report = workbench.messages().filter({ hasText: fate }).filter({ hasText: 'command:workbench.action.quit' });
+  await report.waitFor();
+  await workbench.picture('local cluster report');
+  assert.equal(await report.locator('.notification-list-item-message a').count(), 0);
+  await shows('c', 'Compared only the names in :global.');
+  await workbench.run('View: Close All Editors');
+  await report.getByRole('button', { name: 'Open Shop' }).click();
+  await workbench.page.locator('.tab.active', { hasText: 'shop.ex' }).waitFor();
+  await workbench.run('View: Toggle Maximized Panel');
 });
 
 step('the value is read after the terminal of a node is closed', async () => {
@@ -293,19 +317,48 @@ step('when all nodes run, it offers to restart them, and the value survives that
   await enter('c', readColour(), '{:read, {:ok, :blue}}');
 });
 
-step('closing the terminals leaves no node and no epmd', async () => {
-  await workbench.run('Terminal: Kill All Terminals');
+step('the status bar and the menu say that the application has exited on a node, and why', async () => {
+  await enter('b', '{:killed, Process.exit(Process.whereis(Shop.Supervisor), :kill)}', '{:killed, true}');
+  await status('shop exited on b (killed)').click();
+  await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText: /shop exited on b.*killed/ }).waitFor();
+  await workbench.picture('local cluster exit');
+});
+
+step('Stop leaves no node and no epmd', async () => {
+  await workbench.pick('Stop');
   await until(async () => !(await epmdRuns()));
   await status('').waitFor({ state: 'hidden' });
+  await workbench.run('Terminal: Kill All Terminals');
+});
+
+step('in a shell without integration, the nodes start after the answer to a question that stays', async () => {
+  // Powerlevel10k turns the integration off like this.
+  const restore = change('../home/.bashrc', /^/, 'unset VSCODE_SHELL_INTEGRATION\n');
+  await start();
+  const answer = workbench.messages().getByText('It Shows Its Prompt');
+  await answer.waitFor();
+  // VS Code hides no notification that shows progress.
+  await workbench.messages().filter({ hasText: 'It Shows Its Prompt' }).locator('.monaco-progress-container.active').waitFor();
+  await workbench.picture('local cluster question');
+  await answer.click();
+  await status('connected').waitFor();
+  await enter('c', '{:key, System.get_env("SHOP_KEY")}', '{:key, "two\\nlines=$HOME"}');
+  await workbench.run('Terminal: Kill All Terminals');
+  await until(async () => !(await epmdRuns()));
+  restore();
 });
 
 step('a drill gets the variables of direnv too', async () => {
   const seen = path.join(home, 'seen');
-  const restore = change('mix.exs', /^/, `File.write!("${seen}", System.get_env("SHOP_KEY", "")); raise "enough"\n`);
+  const restore = change(
+    'mix.exs',
+    /^/,
+    `File.write!("${seen}", System.get_env("SHOP_KEY", "") <> System.get_env("NODE_OPTIONS", "")); raise "enough"\n`,
+  );
   await workbench.runInLab('Drill for Split Brain and Lost Writes');
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await message('The drills could not run');
-  assert.equal(readFileSync(seen, 'utf8'), 'two\nlines=$HOME');
+  assert.equal(readFileSync(seen, 'utf8'), 'two\nlines=$HOME--of-the-shop');
   restore();
 });
 
@@ -336,7 +389,7 @@ step('it asks before saving if tasks do, and a second attempt keeps the terminal
     ['Save', true],
   ] as const) {
     await start();
-    await workbench.messages().getByRole('button', { name: button, exact: true }).click();
+    await dialog().getByRole('button', { name: button, exact: true }).click();
     await message('No node was started or stopped');
     assert.equal(readFileSync(file, 'utf8').includes('#'), isSaved);
   }

@@ -4,76 +4,25 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import path from 'node:path';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
-import { Cluster } from '../../client/src/cluster/cluster.node';
-import { createOwner } from '../../client/src/cluster/owner.node';
+import { names } from '../../client/src/cluster/cluster.node';
 import { findStartedNode, killStartedNode, markOf } from '../../client/src/cluster/started-nodes.node';
 import { codeForOption } from '../../design/code/code';
-import { directory, read, write } from '../cli/netsplit';
+import { read, write } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
 import { temporaryDirectory } from '../support/lab';
-import { quickCompiling } from '../support/quick-compiling';
+import { localNodes } from '../support/local-nodes';
+import { mixNew } from '../support/mix-new';
 import { fetchRa, raFolder, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
-import { run } from './beam';
 
-const scripts = path.resolve('client/local-cluster');
-const names = ['a', 'b', 'c'];
+const pristine = mixNew(temporaryDirectory(), 'shop', '--sup');
 
-const pristine = temporaryDirectory();
-run('mix', ['new', 'shop', '--sup'], pristine);
-
-const stops: (() => unknown)[] = [];
-
-function newProject(t: TestContext): string {
-  // Hooks run in this order, and the nodes must stop before their folder is removed.
-  t.after(() => Promise.all(stops.splice(0).map((stop) => stop())));
-  const cwd = path.join(directory(t, {}), 'shop');
-  cpSync(path.join(pristine, 'shop'), cwd, { recursive: true });
+function newProject(): string {
+  const cwd = temporaryDirectory();
+  cpSync(pristine, cwd, { recursive: true });
   return cwd;
-}
-
-/** Starts an epmd of the test's own, and returns a function that starts a node. */
-async function nodesOf(cwd: string, PATH = process.env.PATH, cluster = new Cluster()) {
-  const env = {
-    ...process.env,
-    ...quickCompiling,
-    PATH,
-    CLUSTER_NODES: names.map((name) => `${name}@127.0.0.1`).join(),
-    ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none -setcookie test -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}',
-    ERL_EPMD_ADDRESS: '127.0.0.1',
-    ERL_EPMD_PORT: String(await freePort()),
-    MIX_ENV: 'dev',
-  };
-  const epmd = spawn('epmd', { env });
-  stops.push(() => epmd.kill());
-  run('mix', ['compile'], cwd, env);
-  return async (name: string, PORT = '4001') => {
-    const owner = await createOwner();
-    stops.push(owner.close);
-    const mix = ['-S', 'mix', 'run', '--no-compile', '--no-start', `${scripts}/node.exs`];
-    const iex = spawn('iex', ['--name', `${name}@127.0.0.1`, '-r', `${scripts}/owner.exs`, ...mix], {
-      cwd,
-      env: { ...env, PORT, ...cluster.add(name, owner) },
-    });
-    const ended = once(iex, 'close');
-    let output = '';
-    for (const stream of [iex.stdout, iex.stderr])
-      stream.setEncoding('utf8').on('data', (text: string) => iex.emit('output', (output += text)));
-    const stop = () => {
-      iex.kill('SIGKILL');
-      return ended;
-    };
-    stops.push(stop);
-    async function shows(text: string): Promise<string> {
-      const signal = AbortSignal.timeout(120_000);
-      while (!output.includes(text)) await once(iex, 'output', { signal }).catch(() => assert.fail(`No “${text}” in:\n${output}`));
-      return output;
-    }
-    return { owner, shows, stop, ended, pause: () => iex.kill('SIGSTOP'), enter: (code: string) => iex.stdin.write(`${code}\n`) };
-  };
 }
 
 /** Only what the node reads of Phoenix endpoints. `Shop.Web` has node a's PORT, and `busy` is the next port that it tries. */
@@ -89,13 +38,13 @@ config :shop, Shop.Client, http: [port: 80]
 const warn = (node: string) => `Logger.warning(~s([libcluster:shop] unable to connect to :"#{"${node}"}"))`;
 
 test('nodes without discovery are connected, endpoints get free ports, and a node halts with its owner', async (t) => {
-  const cwd = newProject(t);
+  const cwd = newProject();
   const busy = createServer().listen(0, '127.0.0.2');
   await once(busy, 'listening');
   t.after(() => busy.close());
   const { port } = busy.address() as AddressInfo;
   write(cwd, endpoints(port));
-  const start = await nodesOf(cwd);
+  const { start } = await localNodes(t, cwd);
   const [a, b] = [await start('a', `${port - 100}`), await start('b')];
   for (const node of [a, b]) assert.deepEqual(await node.owner.boot, { isReady: true });
   for (const node of [a, b]) node.owner.send('connect');
@@ -129,17 +78,12 @@ spawn(fn -> for _ <- Stream.interval(50), do: Enum.each(nodes, &Node.connect/1) 
 Supervisor.start_link(children, opts)`;
 
 test('a cut holds against discovery and a restart, never parts the majority, and is said once', async (t) => {
-  const cwd = newProject(t);
+  const cwd = newProject();
   write(cwd, {
     'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', dialling),
   });
-  const cluster = new Cluster();
-  const start = await nodesOf(cwd, process.env.PATH, cluster);
+  const { cluster, start, until } = await localNodes(t, cwd);
   const peers = () => names.map((name) => cluster.nodes.get(name)?.peers.length).join();
-  async function until(isTrue: () => boolean): Promise<void> {
-    const signal = AbortSignal.timeout(120_000);
-    while (!isTrue()) await once(cluster, 'change', { signal });
-  }
   const nodes = await Promise.all(names.map((name) => start(name)));
   await Promise.all(nodes.map(({ owner }) => owner.boot));
   await until(() => cluster.canCut);
@@ -159,10 +103,11 @@ test('a cut holds against discovery and a restart, never parts the majority, and
   for (const [index, node] of nodes.entries()) {
     node.enter('{:end, :global.register_name(node(), self()), Node.get_cookie(), Enum.map(Node.list(), &:erlang.get_cookie/1)}');
     const said = (await node.shows('{:end, :yes, :of_the_user, [:of_the_user, :of_the_user]}')).slice(marks[index]?.length);
-    assert.deepEqual(said.match(/(?<=\[netsplit\] )\S+/g), Array(rounds).fill(['Cut:', 'Healed:']).flat());
+    assert.deepEqual(said.match(/(?<=\[netsplit\] )(?!Compared )\S+/g), Array(rounds).fill(['Cut:', 'Healed:']).flat());
     assert.doesNotMatch(said, /Invalid challenge/);
     if (names[index] === 'b')
-      for (const line of read('.', 'docs/snippets.md').match(/^\[netsplit\] .*/gm) ?? assert.fail()) assert.ok(said.includes(line), line);
+      for (const line of read('.', 'docs/snippets.md').match(/^\[netsplit\] (?:Cut|Healed).*/gm) ?? assert.fail())
+        assert.ok(said.includes(line), line);
   }
 
   await cluster.cut('a');
@@ -184,11 +129,11 @@ test('a cut holds against discovery and a restart, never parts the majority, and
 });
 
 test('a boot that fails on a fixed port, or on Node.start, names that cause', async (t) => {
-  const cwd = newProject(t);
+  const cwd = newProject();
   const named = 'if System.get_env("PORT") == "4003", do: {:ok, _} = Node.start(:"shop@127.0.0.1")';
   const listen = `${named}\nwith {:ok, _} <- :gen_tcp.listen(${await freePort()}, ip: {127, 0, 0, 1}), do: Supervisor.start_link(children, opts)`;
   write(cwd, { 'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', listen) });
-  const start = await nodesOf(cwd);
+  const { start } = await localNodes(t, cwd);
   assert.doesNotMatch(await (await start('a')).shows('iex(a@127.0.0.1)'), /in use/);
   const b = await start('b');
   await b.shows('A port is in use.');
@@ -197,10 +142,10 @@ test('a boot that fails on a fixed port, or on Node.start, names that cause', as
 });
 
 test('an application that waits for its peer at boot is connected', async (t) => {
-  const cwd = newProject(t);
+  const cwd = newProject();
   const wait = ':net_kernel.monitor_nodes(true)\nIO.puts("waiting")\nreceive do: ({:nodeup, _} -> Supervisor.start_link(children, opts))';
   write(cwd, { 'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', wait) });
-  const start = await nodesOf(cwd);
+  const { start } = await localNodes(t, cwd);
   const nodes = [await start('a'), await start('b')];
   for (const node of nodes) await node.shows('waiting');
   for (const node of nodes) node.owner.send('connect');
@@ -225,7 +170,7 @@ test('only a VM with our mark is found and killed', async (t) => {
 });
 
 test('the first node shows the call for each store that is not formed, and for no other', withRa, async (t) => {
-  const cwd = newProject(t);
+  const cwd = newProject();
   for (const [option, name] of [
     ['ra', 'one'],
     ['ra', 'two'],
@@ -241,7 +186,7 @@ test('the first node shows the call for each store that is not formed, and for n
   const khepri = readdirSync(raFolder).filter((name) => /^(?:khepri|horus)-/.test(name));
   const local = khepri.map((name) => `{:${name.split('-')[0]}, path: "vendor/${name}", compile: "true"}`);
   write(cwd, { 'mix.exs': read(cwd, 'mix.exs').replace(/\{:khepri, "[^"]+"\}/, local.join(', ')) });
-  const start = await nodesOf(cwd, raPath);
+  const { start } = await localNodes(t, cwd, { PATH: raPath });
   const callsIn = (output: string) => output.match(/(?<=once: |other node: )Shop\.\S+/g);
 
   const first = await start('a');

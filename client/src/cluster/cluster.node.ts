@@ -14,32 +14,63 @@ const stepMs = 15_000;
 
 interface RunningNode {
   readonly owner: Owner;
-  readonly pages: string[];
+  /** Undefined until the application has booted. */
+  pages?: readonly string[];
+  /** The visible nodes that it is connected to. */
   peers: readonly string[];
+  /** The reason of each application that has exited. */
+  readonly exits: Map<string, string>;
 }
 
-export class Cluster extends EventEmitter<{ change: [] }> {
+/** What a heal found: see `client/local-cluster/report.exs`. */
+export interface HealReport {
+  readonly text: string;
+  /** Whether any name had several processes. */
+  readonly hasDuplicates: boolean;
+  /** The modules of those processes, where they are the project's own. */
+  readonly sources: readonly { readonly module: string; readonly file: string }[];
+}
+
+export class Cluster extends EventEmitter<{ change: []; healed: [HealReport] }> {
   readonly nodes = new Map<string, RunningNode>();
   /** The name of the node that is cut off. A cut lasts while any node runs. */
   cutOff: string | undefined;
+  /** The node that runs the asset watchers. */
+  private builder: RunningNode | undefined;
   /** Starts, cuts and heals take turns. */
   private last: Promise<unknown> = Promise.resolve();
 
   /** Follows a node that is about to start. Returns its variables. */
   add(name: string, owner: Owner): Variables {
-    const node: RunningNode = { owner, pages: [], peers: [] };
+    const node: RunningNode = { owner, peers: [], exits: new Map() };
     const on = (word: string, change: (...words: string[]) => unknown) =>
       owner.reports.on(word, (...words) => {
         change(...words);
+        this.chooseBuilder();
         this.emit('change');
       });
-    on('page', (url) => node.pages.push(url));
+    on('pages', (...pages) => (node.pages = pages));
+    on('exited', (application, ...reason) => node.exits.set(application, reason.join(' ')));
+    on('started', (application) => node.exits.delete(application));
     on('peers', (...peers) => this.nodes.set(name, Object.assign(node, { peers })));
     on('gone', () => {
       if (this.nodes.get(name) === node) this.nodes.delete(name);
       if (this.nodes.size === 0) this.cutOff = undefined;
     });
+    const sources: HealReport['sources'][number][] = [];
+    on('source', (module, ...file) => sources.push({ module, file: file.join(' ') }));
+    for (const word of ['compared', 'twice'])
+      on(word, (...text) => this.emit('healed', { text: text.join(' '), hasDuplicates: word === 'twice', sources: sources.splice(0) }));
     return { NETSPLIT_OWNER: owner.address, ...(this.cutOff && { NETSPLIT_CUT_OFF: nodeOf(this.cutOff) }) };
+  }
+
+  /** The watchers stay on their node until they have ended with it, or with its endpoints. */
+  private chooseBuilder(): void {
+    const able = [...this.nodes.values()].filter(({ pages, exits }) => pages && (pages.length > 0 || exits.size === 0));
+    if (this.builder && able.includes(this.builder)) return;
+    this.builder?.owner.send('watchers off');
+    [this.builder] = able;
+    this.builder?.owner.send('watchers on');
   }
 
   get down(): readonly string[] {
@@ -66,6 +97,13 @@ export class Cluster extends EventEmitter<{ change: [] }> {
   cut(name: string): Promise<void> {
     return this.inTurn(async () => {
       if (!this.canCut) throw new Error('Nothing was cut, because the three nodes are not connected.');
+      // A further node's `:global` is not suspended, and would disconnect the majority's nodes from each other.
+      const peers = new Set([...this.nodes.values()].flatMap((node) => node.peers));
+      const others = [...peers].filter((peer) => !names.map(nodeOf).includes(peer));
+      if (others.length > 0)
+        throw new Error(
+          `Nothing was cut: with ${joinWithAnd(others)} connected, a cut would also part the majority. Stop such a node, or attach it hidden: iex --hidden --name ${others[0]} --remsh ${nodeOf(name)}`,
+        );
       await this.change(name, `cut ${nodeOf(name)}`);
     });
   }

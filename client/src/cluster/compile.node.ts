@@ -6,13 +6,13 @@ import { consequence, isShellSupported, runInShell, type ShellJob, withoutShell 
 import { firstOf } from './terminals';
 
 /** Returns the variables that the compiler had. They may hold secrets, so they must stay in memory. */
-export async function compile(root: Uri, scripts: string, token: CancellationToken): Promise<Variables> {
+export async function compile(root: Uri, scripts: string, token: CancellationToken, waitsFor: (what: string) => void): Promise<Variables> {
   if (await shouldSave(token)) await workspace.saveAll();
   if (!isShellSupported()) {
     const message = `A local cluster supports bash, zsh and fish, but your default terminal runs ${path.basename(env.shell)}. ${consequence}`;
-    if (!(await firstOf(token, window.showWarningMessage(message, withoutShell)))) throw new CancellationError();
+    if (!(await firstOf(token, window.showErrorMessage(message, withoutShell)))) throw new CancellationError();
   }
-  const job = { name: 'mix compile', script: path.join(scripts, 'compile.sh') };
+  const job = { name: 'mix compile', script: path.join(scripts, 'compile.sh'), waitsFor };
   const compileIn = (shell: ShellJob['shell']) => runInShell(root, token, { ...job, shell, check: (status) => check(status, shell) });
   const variables = (isShellSupported() && (await compileIn('default'))) || (await compileIn('plain'));
   if (!variables) throw new CancellationError();
@@ -24,7 +24,10 @@ async function shouldSave(token: CancellationToken): Promise<boolean> {
   const when = workspace.getConfiguration('task').get('saveBeforeRun');
   if (when !== 'prompt') return when !== 'never';
   if (!workspace.textDocuments.some(({ isDirty, isUntitled }) => isDirty && !isUntitled)) return false;
-  const choice = await firstOf(token, window.showInformationMessage('Save all files before compiling?', 'Save', 'Don’t Save'));
+  const choice = await firstOf(
+    token,
+    window.showInformationMessage('Save all files before compiling?', { modal: true }, 'Save', 'Don’t Save'),
+  );
   if (!choice) throw new CancellationError();
   return choice === 'Save';
 }

@@ -48,7 +48,15 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
   let isStarting = false;
   /** The project of the latest start. */
   let project: Uri | undefined;
-  subscriptions.push(showClusterStatus(cluster, () => project && startAndReport(project)));
+  subscriptions.push(
+    showClusterStatus(cluster, {
+      start: () => project && startAndReport(project),
+      stop() {
+        for (const terminal of nodeTerminals()) terminal.dispose();
+      },
+      showTerminal: (name) => project && terminalOf(project, name)?.show(),
+    }),
+  );
   const stopIdleEpmd = (): Promise<void> => epmd.stopWhile(() => !isStarting && nodeTerminals().length === 0);
 
   /** Asks before it stops any node. */
@@ -78,8 +86,9 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
       const running = await runningNames();
       const missing = names.filter((name) => replaced.includes(name) || !running.includes(name));
       const title = `Starting ${missing.length === 1 ? 'node' : 'nodes'} ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
-      await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (_progress, token) => {
-        const variables = await compile(root, scripts, token);
+      await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (progress, token) => {
+        const waitsFor = (what: string) => progress.report({ message: `waiting for ${what}` });
+        const variables = await compile(root, scripts, token, waitsFor);
         await cluster.inTurn(async () => {
           if (cluster.cutOff && missing.length === names.length) {
             cluster.cutOff = undefined;
@@ -89,7 +98,10 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
           project = root;
           epmd.isOurs ||= (await registeredNames()) === undefined;
           const owners: Owner[] = [];
-          for (const name of missing) owners.push(await startNode(root, name, variables, token));
+          for (const name of missing) {
+            waitsFor(`node ${name}`);
+            owners.push(await startNode(root, name, variables, token));
+          }
           for (const owner of owners) owner.send('connect');
         });
         terminalOf(root, missing[0] ?? 'a')?.show();

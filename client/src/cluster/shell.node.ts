@@ -1,8 +1,10 @@
 /** Runs a script at the first prompt of the user's shell, and reads the variables that direnv, mise or Nix have set there. */
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationError, type CancellationToken, env, type Terminal, Uri, window, workspace } from 'vscode';
 import type { Variables } from '../../../core/text/lab-variables';
 import { openPipe } from './pipe.node';
+import { askUntil } from './question';
 import { closing, firstOf } from './terminals';
 
 /** The only text that is typed. It means the same in each of `shells`, and the space keeps it out of most histories. */
@@ -32,6 +34,8 @@ export interface ShellJob {
   readonly shell: 'default' | 'plain';
   /** Gets the script's second message, and throws if that is a failure. Without it, the terminal shows only if it needs the user. */
   readonly check?: (status: string) => void;
+  /** Shows progress, such as `your shell’s prompt`. */
+  readonly waitsFor?: (what: string) => void;
 }
 
 /**
@@ -41,7 +45,7 @@ export interface ShellJob {
 export async function runInShell(
   root: Uri,
   token: CancellationToken,
-  { name, script, shell, check }: ShellJob,
+  { name, script, shell, check, waitsFor }: ShellJob,
 ): Promise<Variables | undefined> {
   const pipe = await openPipe();
   const own = { NETSPLIT_SCRIPT: script, NETSPLIT_PIPE: pipe.path, NETSPLIT_PROJECT: root.fsPath };
@@ -50,9 +54,11 @@ export async function runInShell(
   const closed = closing(terminal);
   if (check) terminal.show();
   try {
+    waitsFor?.('your shell’s prompt');
     const report = await (plain ? firstOf(token, pipe.message(0), closed) : typeCommand(terminal, pipe.message(0), closed, token));
     const variables = report === undefined ? undefined : parseVariables(report, Object.keys(own));
     if (variables && check) {
+      waitsFor?.(name);
       const status = await firstOf(token, pipe.message(1), closed);
       if (status === undefined) throw new CancellationError();
       check(status);
@@ -79,16 +85,11 @@ async function typeCommand(
   token: CancellationToken,
 ): Promise<string | undefined> {
   /** Keeps waiting while it asks, because a Nix shell can take minutes to build. */
-  function waitOrAsk<T>(result: Promise<T>, ms: number, problem: string, ...buttons: string[]): Promise<T | string | undefined> {
-    let timer: NodeJS.Timeout | undefined;
-    const answer = new Promise<string>((resolve) => {
-      timer = setTimeout(async () => {
-        terminal.show();
-        const choice = await window.showWarningMessage(`${problem} ${consequence}`, ...buttons, withoutShell);
-        if (choice) resolve(choice);
-      }, ms);
-    });
-    return firstOf<T | string | undefined>(token, result, closed, answer).finally(() => clearTimeout(timer));
+  async function waitOrAsk(result: Promise<string>, ms: number, problem: string, ...answers: string[]): Promise<string | undefined> {
+    const outcome = firstOf<string | undefined>(token, result, closed);
+    if (await Promise.race([outcome.then(() => true), delay(ms, false)])) return outcome;
+    terminal.show();
+    return askUntil(outcome, problem, [...answers, withoutShell], consequence);
   }
 
   const waiting = 'Netsplit waits for your shell’s prompt, to read its variables. If its terminal asks a question, answer it there.';
@@ -97,7 +98,7 @@ async function typeCommand(
     terminal.sendText(typed);
     outcome = await waitOrAsk(report, slowShellMs, 'Your shell has not run the command yet. See its terminal.');
   }
-  outcome ??= await firstOf(token, window.showWarningMessage(`Your shell exited before it ran the command. ${consequence}`, withoutShell));
+  outcome ??= await firstOf(token, window.showErrorMessage(`Your shell exited before it ran the command. ${consequence}`, withoutShell));
   if (outcome === undefined) throw new CancellationError();
   return outcome === withoutShell ? undefined : outcome;
 }
