@@ -3,7 +3,7 @@
  * hyphen, as in `oban-`, signals that a snippet is wanted: no Elixir name has one, and the formatter puts spaces around a minus.
  */
 import { createMatcher } from '../../core/text/globs';
-import { isListItem, type Snippet } from './snippets';
+import { isConfiguration, isListItem, type Snippet } from './snippets';
 import { maskLiterals } from './source';
 
 /** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
@@ -30,7 +30,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   const line = before.slice(before.lastIndexOf('\n') + 1);
   const [, punctuation, typed] = /(?:^|([[,]))\s*([a-z][a-z0-9-]*)$/.exec(line) ?? [];
   if (typed === undefined) return undefined;
-  const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && belongsIn(one, path));
+  const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && isOfferedIn(one, path));
   if (matching.length === 0) return undefined;
   const code = maskLiterals(before);
   // Offer nothing inside a comment or string, where masking has replaced the typed text.
@@ -68,7 +68,15 @@ function firstWord(prefix: string): string {
   return prefix.replace(/-.*/, '');
 }
 
-/** Whether the snippet is offered in a file. */
+/** Whether the snippet's completion is listed in a file. */
+export const isOfferedIn = (snippet: Snippet, path: string | undefined): boolean =>
+  belongsIn(snippet, path) || readsBuildEnvironment(snippet, path);
+
+/** Whether the snippet reads environment variables, and the file is configuration that a release evaluates in its build. */
+export const readsBuildEnvironment = (snippet: Snippet, path: string | undefined): boolean =>
+  isConfiguration(snippet) && /(?:^|\/)config\/[^/]+\.exs$/.test(path ?? '') && !belongsIn(snippet, path);
+
+/** Whether the snippet works in a file. */
 export function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined): boolean {
   if (path === undefined) return true;
   const matches = (globs: readonly string[]): boolean => createMatcher(globs)(path.replace(/^\/+/, '')) === true;

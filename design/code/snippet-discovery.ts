@@ -9,6 +9,8 @@ import type { ProjectFacts } from './types';
 
 const developmentPrefix = 'libcluster-dev';
 
+const isForDevelopment = ({ prefix }: Snippet): boolean => prefix === developmentPrefix || prefix === 'libcluster-local-epmd';
+
 export interface OfferedSnippet {
   readonly snippet: Snippet;
   /** Why it is offered before the other topologies. */
@@ -20,25 +22,25 @@ export function withDevelopmentFirst(snippets: readonly Snippet[], projects: rea
   const development = snippets.find(({ prefix }) => prefix === developmentPrefix);
   if (!development || !projects.some((one) => discoveryOf(one))) return snippets.map((snippet) => ({ snippet }));
   const offered: OfferedSnippet[] = snippets.filter((one) => one !== development).map((snippet) => ({ snippet }));
-  const reason = 'This project has discovery already. The other topologies also change production.';
+  const reason = 'This project has discovery already. Most other topologies also change production.';
   offered.splice(snippets.findIndex(isTopology), 0, { snippet: development, reason });
   return offered;
 }
 
 /** The steps that concern the project's own discovery. */
-export function discoveryNotes({ prefix }: Snippet, applications: readonly ProjectFacts[]): readonly string[] {
+export function discoveryNotes(snippet: Snippet, applications: readonly ProjectFacts[]): readonly string[] {
   const starting = applications.map(productionCodeOf).filter((code) => isStarted([code], 'Cluster.Supervisor'));
-  if (prefix === developmentPrefix && starting.some((code) => !/_env!?\(:libcluster,\s+:topologies/.test(code)))
+  if (isForDevelopment(snippet) && starting.some((code) => !/_env!?\(:libcluster,\s+:topologies/.test(code)))
     return ['This takes effect only if your `Cluster.Supervisor` gets `Application.get_env(:libcluster, :topologies, [])`.'];
   const owner = applications.find((one) => isStarted([productionCodeOf(one)], 'DNSCluster'));
   if (!owner) return [];
-  if (prefix === developmentPrefix) return ['Production keeps `DNSCluster`.'];
+  if (isForDevelopment(snippet)) return ['Production keeps `DNSCluster`.'];
   return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
 }
 
 /** Warns of what the next deploy needs after a topology was inserted. `text` is the snippet's document, and is in `project`. */
 export function topologyWarnings({ snippet, names, line }: SnippetMatch, text: string, project: ProjectFacts): readonly string[] {
-  if (!isTopology(snippet) || snippet.prefix === developmentPrefix) return [];
+  if (!isTopology(snippet) || isForDevelopment(snippet)) return [];
   const name = topologyNameIn(text.split('\n').slice(line).join('\n'));
   const code = sampleOf(snippet).replace(
     /\bmy_app\b|\bCLUSTER_DNS\b/g,

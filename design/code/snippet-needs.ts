@@ -13,7 +13,7 @@ import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
 import type { Recipe, RecipeFile } from './recipe';
 import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guardModuleOf } from './release-guard';
-import { belongsIn } from './snippet-completion';
+import { isOfferedIn, readsBuildEnvironment } from './snippet-completion';
 import { bootWarnings, discoveryNotes, topologyWarnings } from './snippet-discovery';
 import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
 import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
@@ -53,7 +53,7 @@ const snippetPath = 'snippet';
 
 /** The snippets in a document, among those that are offered there. */
 export function snippetsInDocument(snippets: readonly Snippet[], { path, text }: SnippetDocument): readonly SnippetMatch[] {
-  return snippetsIn(snippets, text, (snippet) => belongsIn(snippet, path));
+  return snippetsIn(snippets, text, (snippet) => isOfferedIn(snippet, path));
 }
 
 /** `snippets` are all shipped snippets. The document's text takes precedence over the project's copy. */
@@ -117,7 +117,7 @@ function needsOf(
   };
   for (const match of found) {
     if (isConfiguration(match.snippet) && document.path !== undefined) add(match, importConfig(document.path, current));
-    warnings.push(...topologyWarnings(match, document.text, current));
+    warnings.push(...warningsFor(match, document, current));
     if (project.app === undefined) {
       steps.set(match, ['This folder has no application of its own. Add the packages and children to the application that needs them.']);
       continue;
@@ -139,14 +139,18 @@ function needsOf(
     ]);
   }
   const offered =
-    matches.size > 0
-      ? [...matches]
-      : found.filter((match) => steps.get(match)?.length || topologyWarnings(match, document.text, current).length);
+    matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length || warningsFor(match, document, current).length);
   const notes = [...warnings, ...offered.flatMap((match) => steps.get(match) ?? [])];
   const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
   notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
   const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
   return { matches: offered, files: [...files.values()], notes: [...new Set(notes)], ...(needsMesh && { needsMesh }) };
+}
+
+function warningsFor(match: SnippetMatch, { path, text }: SnippetDocument, project: ProjectFacts): readonly string[] {
+  if (!readsBuildEnvironment(match.snippet, path)) return topologyWarnings(match, text, project);
+  const runtime = runtimeConfigOf(project).replace(/^(?:\.\.\/)+/, '');
+  return [`Move \`${match.snippet.prefix}\` to \`${runtime}\`. In this file, a release gets the environment variables of its build.`];
 }
 
 const productionTopologyNote =

@@ -36,6 +36,7 @@ export async function placeOfStarter(
   snippets: readonly Snippet[],
   project: ProjectFacts,
   read: MixProjectReader['read'],
+  sources: readonly string[] = [],
 ): Promise<StarterFile | { readonly path: string; readonly line: number }> {
   const isSetting = isConfiguration(snippet);
   for (let number = 1; ; number++) {
@@ -48,7 +49,7 @@ export async function placeOfStarter(
     // `ra-cluster` brings this topology without its DNS branch, which can be too little for a match.
     const branch = snippet.prefix === 'libcluster-topology' ? text.split('\n').indexOf('if cluster_nodes != [] do') : -1;
     if (branch >= 0 && text.includes('config :libcluster')) return { path, line: branch };
-    const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path })] })}\n`;
+    const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path, sources })] })}\n`;
     if (text.trim() === '') return { path, text: isSetting ? `import Config\n\n${code}` : code };
     if (isSetting) return { path, text: text + (text.endsWith('\n') ? '\n' : '\n\n') + code };
   }

@@ -15,7 +15,7 @@ const topologies = snippets.filter(({ body }) => body.join().includes('config :l
 const hosts = [1, 2];
 const service = 'shop-headless.staging.svc.cluster.local';
 const pod = (host: number) => `shop-${host - 1}.${service}`;
-const endpoints = '/api/v1/namespaces/staging/endpoints?labelSelector=app=shop';
+const pods = '/api/v1/namespaces/staging/pods?labelSelector=app=shop';
 const services: Services = {
   namespace: 'staging',
   dns: {
@@ -26,7 +26,7 @@ const services: Services = {
     'kubernetes.default.svc.cluster.local': [stubAddress],
   },
   api: {
-    [endpoints]: { items: [{ subsets: [{ addresses: hosts.map((host) => ({ ip: ipv4(host), targetRef: { namespace: 'staging' } })) }] }] },
+    [pods]: { items: hosts.map((host) => ({ metadata: { namespace: 'staging' }, spec: {}, status: { podIP: ipv4(host) } })) },
     '/v1/health/service/shop?passing=true': hosts.map((host) => ({ Service: { Address: ipv4(host) } })),
   },
 };
@@ -113,7 +113,7 @@ describe('discovery in a release', { ...withNamespaces, concurrency: 4 }, () => 
   });
 
   test('the keeper reports and retries a strategy that crashes as it starts', async (t) => {
-    const network = await startNetwork(t, { ...services, api: { [endpoints]: '<html>' } });
+    const network = await startNetwork(t, { ...services, api: { [pods]: '<html>' } });
     const node = boot(network, 1, 'libcluster-kubernetes keeper');
     await node.prints(/discovery failed.*Jason.DecodeError.*discovery failed/s);
     await node.until('List.keymember?(Application.started_applications(), :shop, 0)');
@@ -164,10 +164,30 @@ describe('discovery in a release', { ...withNamespaces, concurrency: 4 }, () => 
     test(`${prefix} forms a cluster over IPv6, with the variables of its comment`, (t) =>
       forms(t, prefix, (host) => ({ CLUSTER_DNS: 'shop.internal', DNS_CLUSTER_QUERY: 'shop.internal', ...advisedIn(prefix, ipv6(host)) })));
 
-  test('libcluster-local-epmd connects the nodes of one host', async (t) => {
+  test('libcluster-local-epmd connects the nodes of one host in development', async (t) => {
     const network = await startNetwork(t);
-    const selected = 'libcluster-local-epmd libcluster-supervisor';
-    await connected(['a', 'b'].map((name) => boot(network, 1, selected, { RELEASE_NODE: `${name}@127.0.0.1` })));
+    const env = { SNIPPETS: 'libcluster-local-epmd', ERL_LIBS: compiledLibraries() };
+    const start = 'Cluster.Supervisor.start_link([Config.Reader.read!("config/runtime.exs", env: :dev)[:libcluster][:topologies]])';
+    const nodes = ['a', 'b'].map((name) => network.start(1, `iex --name ${name}@127.0.0.1 --cookie shop`, root, env));
+    for (const node of nodes) assert.match(await node.evaluate(start), /^\{:ok, /);
+    await connected(nodes);
+  });
+
+  const topologyOf = (key: string) => `Application.get_env(:libcluster, :topologies)[:shop]${key}`;
+
+  test('libcluster-local-epmd leaves the strategy of a release alone', async (t) => {
+    const node = boot(await startNetwork(t), 1, 'libcluster-epmd libcluster-local-epmd libcluster-supervisor');
+    assert.equal(await node.evaluate(topologyOf('[:strategy]')), 'Cluster.Strategy.Epmd');
+  });
+
+  test('libcluster-gossip has the secret of its release, does not boot without one, and needs none in eval', async (t) => {
+    const network = await startNetwork(t);
+    const SNIPPETS = 'libcluster-gossip libcluster-supervisor';
+    assert.equal(await boot(network, 1, SNIPPETS, { CLUSTER_SECRET: 'own' }).evaluate(topologyOf('[:config][:secret]')), '"own"');
+    await boot(network, 2, SNIPPETS).prints(/could not fetch environment variable "CLUSTER_SECRET"/);
+    await boot(network, 3, SNIPPETS, { CLUSTER_SECRET: '' }).prints(/CLUSTER_SECRET is empty/);
+    const migration = network.start(1, `'${release}' eval 'IO.inspect(${topologyOf('')})'`, root, { SNIPPETS });
+    assert.equal(await migration.succeeds(), 'nil\n');
   });
 
   test('ra-config and libcluster-topology agree on the members, whose data survives a full restart', async (t) => {

@@ -1,14 +1,15 @@
 /** Finds and reads the Mix project of a document, quickly enough to do so while the user types. */
-import { type TextDocument, Uri, window, workspace } from 'vscode';
+import { RelativePattern, type TextDocument, Uri, window, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { unread } from '../../../design/code/deployment/existing';
 import { projectFacts } from '../../../design/code/project';
 import type { Application } from '../../../design/code/snippet-needs';
+import { likelySources } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { releaseSetupIn } from '../design/analysis';
 import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
-import { mixFolderAbove } from '../workspace/folders';
+import { mixFolderAbove, pathWithin } from '../workspace/folders';
 
 /** A cache for the texts of the migrations. They are read only with one. */
 type Migrations = Map<string, string | undefined>;
@@ -56,4 +57,18 @@ export async function withApplications(root: Uri, project: ProjectFacts): Promis
 export async function chooseApplication<Choice extends { readonly folder: string }>(all: readonly Choice[]): Promise<Choice | undefined> {
   const items = all.map((choice) => ({ label: choice.folder, choice }));
   return all.length > 1 ? (await window.showQuickPick(items, { placeHolder: 'Which application starts it?' }))?.choice : all[0];
+}
+
+/**
+ * Returns the texts of the project's `lib` sources: the open documents, newest first, and then the likely files. Does not search a virtual
+ * file system, which is too slow while typing.
+ */
+export async function sourcesIn(root: Uri | undefined, project: ProjectFacts | Promise<ProjectFacts> | undefined): Promise<string[]> {
+  if (!root) return [];
+  const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));
+  const pattern = new RelativePattern(root, '{lib,apps/*/lib}/**/*.ex');
+  const files = root.scheme === 'file' ? await workspace.findFiles(pattern) : [];
+  const paths = files.flatMap((file) => pathWithin(root, file) ?? []);
+  const stored = await Promise.all(likelySources(paths, await project).map((path) => readTextOrUndefined(Uri.joinPath(root, path))));
+  return [...open.reverse().map((document) => document.getText()), ...stored.filter((text) => text !== undefined)];
 }

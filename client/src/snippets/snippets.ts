@@ -9,21 +9,21 @@ import {
   languages,
   type Position,
   Range,
-  RelativePattern,
   SnippetString,
   type TextDocument,
-  Uri,
-  workspace,
+  type Uri,
 } from 'vscode';
-import { completionAt } from '../../../design/code/snippet-completion';
+import { completionAt, readsBuildEnvironment } from '../../../design/code/snippet-completion';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
-import { bodyFor, isTopology, likelySources, refersToModule, type Snippet } from '../../../design/code/snippets';
+import { bodyFor, isTopology, refersToModule, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { pathWithin } from '../workspace/folders';
 import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
-import { mixFolderOf, projectIn, readTextOrUndefined, withApplications } from './snippet-project';
-import { trySnippet } from './try-snippet';
+import { mixFolderOf, projectIn, sourcesIn, withApplications } from './snippet-project';
+import { previewInProject, trySnippet } from './try-snippet';
+
+const previewCommand = 'netsplit.previewSnippet';
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
   let parsed: readonly Snippet[] | undefined;
@@ -62,6 +62,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
         filterText: hasHyphen ? snippet.prefix : typed,
         sortText: String(rank).padStart(3, '0'),
         preselect: hasHyphen,
+        ...(readsBuildEnvironment(snippet, document.uri.path) && asPreview(snippet, root)),
       }),
     );
     return { items, isIncomplete: hasHyphen };
@@ -70,8 +71,21 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
   return Disposable.from(
     languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-'),
     commands.registerCommand('netsplit.trySnippet', async (prefix: unknown) => trySnippet(await shipped(), prefix)),
+    commands.registerCommand(previewCommand, async (prefix: string, root: Uri) => {
+      const snippet = (await shipped()).find((one) => one.prefix === prefix);
+      if (snippet) await previewInProject(snippet, await shipped(), root);
+    }),
     offerSnippetNeeds(shipped),
   );
+}
+
+/** Makes a completion remove the typed prefix, and open the preview for the runtime configuration. Without a project, it opens a new file. */
+function asPreview({ prefix, description }: Snippet, root: Uri | undefined): Partial<CompletionItem> {
+  return {
+    detail: `Opens a preview: here it would read the environment of the build. ${description}`,
+    insertText: '',
+    command: { title: `Insert ${prefix}`, command: root ? previewCommand : 'netsplit.trySnippet', arguments: [prefix, root] },
+  };
 }
 
 /**
@@ -80,18 +94,4 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
  */
 function placeholderCompletionList(typed: string): CompletionList {
   return { items: [{ label: typed, filterText: ' ' }], isIncomplete: true };
-}
-
-/**
- * Returns the texts of the project's `lib` sources: the open documents, newest first, and then the likely files. Does not search a virtual
- * file system, which is too slow while typing.
- */
-async function sourcesIn(root: Uri | undefined, project: Promise<ProjectFacts> | undefined): Promise<string[]> {
-  if (!root) return [];
-  const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));
-  const pattern = new RelativePattern(root, '{lib,apps/*/lib}/**/*.ex');
-  const files = root.scheme === 'file' ? await workspace.findFiles(pattern) : [];
-  const paths = files.flatMap((file) => pathWithin(root, file) ?? []);
-  const stored = await Promise.all(likelySources(paths, await project).map((path) => readTextOrUndefined(Uri.joinPath(root, path))));
-  return [...open.reverse().map((document) => document.getText()), ...stored.filter((text) => text !== undefined)];
 }

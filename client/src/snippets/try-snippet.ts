@@ -3,12 +3,12 @@ import { Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode
 import { unreadProjectText } from '../../../design/code/code';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../design/code/snippet-starters';
-import { bodyFor, isConfiguration, type Snippet } from '../../../design/code/snippets';
+import { bodyFor, isConfiguration, refersToModule, type Snippet } from '../../../design/code/snippets';
 import { mixFolder, textOf } from '../design/project';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import { previewOffer } from './snippet-needs';
-import { applicationsIn, chooseApplication, mixFolderOf, projectIn, withApplications } from './snippet-project';
+import { applicationsIn, chooseApplication, mixFolderOf, projectIn, sourcesIn, withApplications } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
   if (prefix !== undefined) {
@@ -42,7 +42,7 @@ async function insertUntitled({ body }: Snippet): Promise<void> {
 }
 
 /** Changes nothing before *Apply*. */
-async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
+export async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
   const migrations = new Map<string, string | undefined>();
   const project = await projectIn(root, migrations);
   const applications = await applicationsIn(root, project, migrations);
@@ -53,7 +53,9 @@ async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], 
   if (targets.length === 0) return void window.showErrorMessage(`Create an application in ${project.appsPath} first: mix new NAME --sup`);
   const target = await chooseApplication(targets);
   if (!target) return;
-  const place = await placeOfStarter(snippet, snippets, target.project, (path) => textOf(Uri.joinPath(root, target.folder, path)));
+  const read = (path: string) => textOf(Uri.joinPath(root, target.folder, path));
+  const sources = refersToModule(snippet) ? await sourcesIn(root, project) : [];
+  const place = await placeOfStarter(snippet, snippets, target.project, read, sources);
   const file = Uri.joinPath(root, target.folder, place.path);
   if ('line' in place) {
     await window.showTextDocument(file, { selection: new Range(place.line, 0, place.line, 0) });

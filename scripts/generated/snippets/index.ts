@@ -2,6 +2,7 @@
 
 import { packageOf } from '../../../core/libraries/functions';
 import { packageOfStrategy } from '../../../core/libraries/libcluster';
+import { localConfigName } from '../../../design/code/release-config';
 import type { Snippet } from '../../../design/code/snippets';
 import { untestedServiceText } from '../../../design/code/tested';
 import { snippetBodyOf } from './body';
@@ -23,12 +24,17 @@ export function readSnippets(root: string): Snippets {
   return snippets;
 }
 
+/** The configuration files that see the environment of the running node. A release has evaluated all others in its build. */
+const filesReadAtStart = ['runtime.exs', 'releases.exs', 'dev.exs', 'test.exs', localConfigName];
+
 function snippetOf({ prefix, title, description, needs: listed, code, folder, setup }: Draft): Snippet {
   const strategies = code.match(/(?<=\bstrategy: )[A-Z][\w.]*/g) ?? [];
   const needs = [...new Set([...listed, ...strategies.flatMap((name) => packageOfStrategy(name) ?? [])])];
   const isConfig = code.startsWith('import Config');
   const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
-  const sentences = [isConfig && 'For config/*.exs:', description, packages && `Needs ${packages}.`, untestedServiceText(needs)];
+  const readsEnvironment = isConfig && /\bSystem\.(?:get|fetch)_env\b/.test(code);
+  const place = isConfig && `For config/${readsEnvironment ? 'runtime' : '*'}.exs:`;
+  const sentences = [place, description, packages && `Needs ${packages}.`, untestedServiceText(needs)];
   const snippet = {
     prefix,
     title,
@@ -36,7 +42,7 @@ function snippetOf({ prefix, title, description, needs: listed, code, folder, se
     description: sentences.filter(Boolean).join(' '),
     setup: { ...(needs.length > 0 && { packages: needs }), ...setup },
   };
-  if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };
+  if (isConfig) return { ...snippet, include: (readsEnvironment ? filesReadAtStart : ['*.exs']).map((file) => `**/config/${file}`) };
   if (folder) return { ...snippet, include: [folder === 'test' ? '**/test/**/*.exs' : '**/migrations/*.exs'] };
   return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { completionAt } from '../../../../design/code/snippet-completion';
-import { bodyFor, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
+import { belongsIn, completionAt, readsBuildEnvironment } from '../../../../design/code/snippet-completion';
+import { bodyFor, isConfiguration, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
 import { contractOf, releases } from '../../../releases/contract';
 import { expand, filesOf, snippet, snippets, snippetTexts } from '../../../support/snippets';
 
@@ -142,4 +142,21 @@ test("completion reads few files of a large project, among them its state machin
   const paths = [...Array.from({ length: 1000 }, (_, index) => `lib/shop/a${index}.ex`), ...wanted];
   const read = likelySources(paths, { ...project, supervisors: ['app.ex'], files: new Map([['app.ex', '[Shop.Z.Ledger]']]) });
   assert.deepEqual([read.length, ...read.slice(0, 2)], [50, ...wanted]);
+});
+
+test('a snippet that reads the environment is listed in every configuration file, and belongs in none that a build evaluates', () => {
+  const settings = snippets.filter(isConfiguration);
+  const reading = settings.filter(({ body }) => /System\.\w+_env/.test(body.join()));
+  assert.ok(reading.includes(snippet('libcluster-dns-poll')) && !reading.includes(snippet('oban-config')));
+  for (const name of ['config', 'prod', 'staging', 'runtime', 'releases', 'dev', 'test']) {
+    const path = `/src/shop/config/${name}.exs`;
+    const misplaced = ['config', 'prod', 'staging'].includes(name) ? reading : [];
+    for (const one of settings) {
+      assert.ok(offered(one.prefix, path).includes(one.prefix), `${one.prefix} in ${name}`);
+      assert.equal(readsBuildEnvironment(one, path), misplaced.includes(one), `${one.prefix} in ${name}`);
+      assert.equal(belongsIn(one, path), !misplaced.includes(one), `${one.prefix} in ${name}`);
+    }
+  }
+  assert.equal(readsBuildEnvironment(snippet('ra-config'), '../../config/runtime.exs'), false);
+  assert.deepEqual(offered('libcluster-dns-p'), []);
 });

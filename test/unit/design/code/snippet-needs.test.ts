@@ -279,6 +279,20 @@ test('the first step names the variables of the next deploy, as they were typed'
   assert.match(notes[0] ?? '', /^The next deploy needs `RA_DATA_DIR` and `CLUSTER_NODES`,/);
 });
 
+test('Gossip names its secret first, and the topology for this machine warns of nothing in production', async () => {
+  const { notes } = await needsOf(await withSnippet(fresh, 'libcluster-gossip', runtime), runtime);
+  assert.equal(notes[0], 'The next deploy needs `CLUSTER_SECRET`, or the release does not boot.');
+  const both = await withSnippet(await accept('libcluster-kubernetes', runtime), 'libcluster-local-epmd', runtime);
+  assert.deepEqual((await needsOf(both, runtime)).notes, []);
+});
+
+test('a snippet that was pasted where it reads the environment of the build must move', async () => {
+  for (const path of ['config/config.exs', 'config/prod.exs', 'config/dev.exs']) {
+    const { notes } = await needsOf(await withSnippet(fresh, 'libcluster-dns-poll', path), path);
+    assert.equal(notes[0]?.startsWith('Move `libcluster-dns-poll` to `config/runtime.exs`.'), path !== 'config/dev.exs', path);
+  }
+});
+
 test('a step is offered even if no file changes', async () => {
   const path = 'lib/shop/ring.ex';
   const { matches, files, notes } = await needsOf(await accept('hash-ring-keeper', path), path);
