@@ -1,7 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   The items of each owner in a Redis hash, with a field for each item: two devices that add
-  different items both keep theirs. The hash expires 30 days after the last `put/3`.
+  different items both keep theirs. The hash expires 30 days after the last `put/3` of a quantity
+  above 0: removing an item does not renew it.
   """
 
   alias MyApp.Thing.Key
