@@ -1,11 +1,12 @@
 // Generates docs/rules/README.md, the index of rules.
+import { describedPackages } from '../../core/libraries/functions';
 import { editKindsOf } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { bullets, joinLines } from '../../core/text/markdown';
-import { capitalize } from '../../core/text/words';
+import { capitalize, joinWithAnd } from '../../core/text/words';
 
 export function rulesPage(): string {
   const categories = [...new Set(rules.map(({ category }) => category))].sort();
@@ -23,6 +24,19 @@ export function rulesPage(): string {
       bulletSection(`Reported by a ${command}`, labRules.filter(({ id }) => id.startsWith(command)).map(link)),
     ),
     ...bulletSection('Retired', retiredRules.map(link)),
+    '## Library versions',
+    '',
+    `The rules know ${joinWithAnd(describedPackages.map(({ name, version }) => `\`${name}\` ${version}`).sort())}.`,
+    '',
+    'Of newer releases, they know these changes from the release notes or the source, without a test run:',
+    '',
+    ...bullets([
+      'libcluster 3.6: `kubernetes_ip_lookup_mode: :endpoint_slices`, and the permission that it needs.',
+      '`phoenix_pubsub` 2.4: the option `sender:`.',
+      '`:syn` 3.5 and 3.6: the fixed order of a resolver’s arguments, and a handler for each scope. **3.5 does not sync with 3.4**, so a rolling upgrade has two registries.',
+    ]),
+    'Rules about a library’s own names and options [report less](unknown-library-function.md#what-is-reported) on a newer version. The other rules assume that it behaves as before.',
+    '',
   ]);
 }
 
