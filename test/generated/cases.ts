@@ -27,6 +27,8 @@ export interface Case {
   readonly answers?: Answers;
   /** Snippet prefixes by the file that gets them. */
   readonly snippets?: Readonly<Record<string, string>>;
+  /** Pages of the manual by the file that gets their code block, whose first line is a comment with that file's path. */
+  readonly manual?: Readonly<Record<string, string>>;
   /** Applications to start besides the recipes' packages. */
   readonly applications?: readonly string[];
   /** Whether PostgreSQL gets a streaming replica, at `REPLICA_DATABASE_URL`. */
@@ -46,3 +48,5 @@ export const cases: readonly Case[] = readdirSync(casesFolder).map((name) => ({
   name,
   ...JSON.parse(readFileSync(path.join(casesFolder, name, 'case.json'), 'utf8')),
 }));
+
+export const isOfMnesia = ({ name }: Case): boolean => name.startsWith('mnesia');

@@ -1,5 +1,10 @@
 defmodule MyApp.Thing.Heal do
   @moduledoc """
+  **Warning: Mnesia can lose acknowledged writes. Keep data that must survive in Khepri.** A node
+  that restarts or is added copies the table, and keeps the writes that arrive meanwhile only in
+  memory. So after a rolling deploy or a new node, even a clean stop of all nodes can lose them.
+  Before any stop of all nodes, pause writes and call `:mnesia.backup/1` on a running node.
+
   Recovers Mnesia after a partition, which it does not do itself. Run it on every replica. It
   covers all tables that are on disk and have `majority: true`.
 
@@ -24,7 +29,8 @@ defmodule MyApp.Thing.Heal do
 
   @doc """
   Call this after `:mnesia.sync_transaction/1`, and acknowledge the write only if it returns true.
-  Until then, the commit may exist only on this node.
+  Until then, the commit may exist only on this node. It does not prevent the loss in the module's
+  warning.
   """
   @spec confirm(atom) :: boolean
   def confirm(table) do

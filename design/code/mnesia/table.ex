@@ -1,5 +1,10 @@
 defmodule MyApp.Thing do
   @moduledoc """
+  **Warning: Mnesia can lose acknowledged writes. Keep data that must survive in Khepri.** A node
+  that restarts or is added copies the table, and keeps the writes that arrive meanwhile only in
+  memory. So after a rolling deploy or a new node, even a clean stop of all nodes can lose them.
+  Before any stop of all nodes, pause writes and call `:mnesia.backup/1` on a running node.
+
   Values in Mnesia that only a majority of the nodes may change.
 
   These nodes need stable names and persistent disks, as in a StatefulSet. Call `form/0` only
@@ -60,6 +65,9 @@ defmodule MyApp.Thing do
   Call it again for a node that is new or has lost its disk: it reports that the table exists, and
   copies it. Until every replica has loaded the table, it returns `{:error, :not_loaded}`. After an
   error, it stops Mnesia on the nodes that it reaches and that have no tables.
+
+  Pause writes while it copies: the new copy keeps them only in memory. The result does not show
+  that the copy succeeded, so check `:mnesia.table_info(table, :disc_copies)`.
   """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
@@ -108,8 +116,8 @@ defmodule MyApp.Thing do
 
   @doc """
   Changes a value: `{:ok, value}`, or `{:error, {:no_majority, table}}` on the minority side.
-  After `:ok`, a majority has the value on disk. Inside a transaction of your own, that needs
-  `Heal.confirm/1` after its commit.
+  A stop of all nodes can still lose the value: see the module's warning. Inside a transaction of
+  your own, call `Heal.confirm/1` after its commit.
 
   After `{:error, :unavailable}` the change may have been applied. `change` runs in another
   process, possibly more than once.

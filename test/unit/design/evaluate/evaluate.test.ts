@@ -84,7 +84,8 @@ test('which replication algorithms fit depends on the answers', () => {
 
 test('a reason names the weakness of its option, or the answer that counts against it', () => {
   const why = (option: string, answers: Situation) => evaluationOf(answers).options.find((one) => one.option === option)!.why;
-  assert.match(why('mnesia', { kind: 'inventory' }), /must restart Mnesia.*beside your database/);
+  assert.match(why('mnesia', { kind: 'inventory' }), /must restart Mnesia.*can lose acknowledged writes/);
+  assert.match(why('khepri', { kind: 'inventory' }), /beside your database/);
   assert.match(why('delta-crdt', { kind: 'state' }), /Both sides of a partition.*here that causes damage/);
   assert.match(why('oban', { kind: 'job', twice: 'harmless', survives: false }), /nothing must survive a deploy, so “.+” is enough/);
   assert.match(why('libcluster', { kind: 'cluster', nodes: 120 }), /^120 nodes are above/);
