@@ -5,15 +5,14 @@
 import { commands, ProgressLocation, window } from 'vscode';
 import { firstOf } from './terminals';
 
-/** Returns the chosen answer, or else the result of `outcome` as soon as it has one. Throws a `CancellationError` after *Cancel*. */
-export async function askUntil<T>(outcome: Promise<T>, question: string, answers: readonly string[], note: string): Promise<T | string> {
+/**
+ * Each `[Answer]` in `question` becomes a link. Returns the chosen answer, or else the result of `outcome` as soon as it has one. Throws a
+ * `CancellationError` after *Cancel*.
+ */
+export async function askUntil<T>(outcome: Promise<T>, question: string): Promise<T | string> {
   const command = `netsplit.answer.${crypto.randomUUID()}`;
-  const links = answers.map((answer) => `[${answer}](command:${command}?${encodeURIComponent(JSON.stringify([answer]))})`);
-  const options = {
-    location: ProgressLocation.Notification,
-    title: `${question} Choose ${links.join(' or ')}. ${note}`,
-    cancellable: true,
-  };
+  const title = question.replace(/\[(.+?)]/g, (link, answer) => `${link}(command:${command}?${encodeURIComponent(`["${answer}"]`)})`);
+  const options = { location: ProgressLocation.Notification, title, cancellable: true };
   let choose: (answer: string) => void;
   const chosen = new Promise<string>((resolve) => (choose = resolve));
   const listener = commands.registerCommand(command, (answer: string) => choose(answer));

@@ -85,15 +85,15 @@ async function typeCommand(
   token: CancellationToken,
 ): Promise<string | undefined> {
   /** Keeps waiting while it asks, because a Nix shell can take minutes to build. */
-  async function waitOrAsk(result: Promise<string>, ms: number, problem: string, ...answers: string[]): Promise<string | undefined> {
+  async function waitOrAsk(result: Promise<string>, ms: number, problem: string): Promise<string | undefined> {
     const outcome = firstOf<string | undefined>(token, result, closed);
     if (await Promise.race([outcome.then(() => true), delay(ms, false)])) return outcome;
     terminal.show();
-    return askUntil(outcome, problem, [...answers, withoutShell], consequence);
+    return askUntil(outcome, `${problem} You can also [${withoutShell}]. ${consequence}`);
   }
 
-  const waiting = 'Netsplit waits for your shell’s prompt, to read its variables. If its terminal asks a question, answer it there.';
-  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting, atPrompt);
+  const waiting = `Netsplit waits for your shell’s prompt, to read its variables. If its terminal asks a question, answer it there. When the prompt is there, choose [${atPrompt}].`;
+  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting);
   if (outcome === atPrompt) {
     terminal.sendText(typed);
     outcome = await waitOrAsk(report, slowShellMs, 'Your shell has not run the command yet. See its terminal.');
