@@ -9,7 +9,7 @@ defmodule Netsplit.LocalNode.Watchers do
   @doc "Makes each watcher wait for its turn. The keys stay, because templates may look for them."
   @spec on_standby(keyword) :: keyword
   def on_standby(watchers) do
-    # Before Phoenix 1.6, a watcher cannot be a function, so only node a keeps them.
+    # In an old Phoenix, a watcher cannot be a function, so only node a keeps them.
     if Code.ensure_loaded?(Phoenix.Endpoint.Watcher) and
          function_exported?(Phoenix.Endpoint.Watcher, :watch, 2),
        do: for({key, command} <- watchers, do: {key, {__MODULE__, :run, [key, command]}}),
