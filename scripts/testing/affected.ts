@@ -15,6 +15,7 @@ const subjects: readonly (readonly [tests: RegExp, ...subjects: RegExp[]])[] = [
   [/^e2e\//, /^(?:client|server|syntaxes|snippets|scripts\/packager|test\/e2e)\//],
   [/^page\//, /^(?:client\/webview|core\/picture|design|lab\/drill\/picture)\//],
   [/^(?:generated\/|hex\/generated\.)/, templates],
+  [/^(?:elixir|hex)\/local-/, /^(?:client\/local-cluster|examples\/guests|design\/code)\//],
   [/^hex\/(?:elections|platforms|snippet-cluster|topologies)\./, templates, lab],
   [/^(?:lab|hex)\//, lab, /^test\/releases\//],
   [/^sql\//, templates, /^lab\/database\//],
