@@ -5,8 +5,9 @@ import { DefaultSerializer, deserialize } from 'node:v8';
 import { tryOrUndefined } from '../core/text/attempt';
 import { writeFile } from './atomic-write';
 import { digestLength, digestOf } from './cache/digest';
+import type { CacheStorage } from './cache/history';
 import type { StoredCache } from './cache/stored';
-import { readRegularFile } from './disk';
+import { disk, readRegularFile } from './disk';
 import { type Environment, removeOldest, userCacheFolder } from './user-folder';
 
 /** No method throws: a missing, full or read-only home directory only causes cache misses. */
@@ -66,6 +67,22 @@ export function openCacheFiles({ env, program, prefix = '' }: CacheOwner): Cache
     evict() {
       // A concurrent run may be removing the same files.
       tryOrUndefined(() => written !== undefined && removeOldest(written, new RegExp(`^${prefix}[0-9a-f]{${digestLength}}$`), used));
+    },
+  };
+}
+
+/** The language server's files. Its bundle cannot read those of the commands, so it has its own beside them. */
+export function openServerStorage(owner: Omit<CacheOwner, 'prefix'>): CacheStorage {
+  const files = openCacheFiles({ ...owner, prefix: 'server-' });
+  return {
+    read: files.read,
+    write(root, stored) {
+      files.write(root, stored);
+      files.evict();
+    },
+    holds(file, text) {
+      const source = disk.read(file);
+      return source.kind === 'text' && source.text === text;
     },
   };
 }

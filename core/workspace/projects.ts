@@ -67,6 +67,8 @@ export interface Projects {
   pathsOf(root: string): readonly string[];
   /** The files of all projects, as last read. */
   files(): readonly string[];
+  /** The texts of the project's files by path, as last read. Includes the repository's files outside the project. */
+  textsOf(root: string): ReadonlyMap<string, string>;
   /** Text of a file of the project, by its path, as last read. */
   textOf(root: string, path: string): string | undefined;
   /** Call this when a file is edited, created or deleted. Returns whether a project may depend on it. */
@@ -216,6 +218,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     },
     pathsOf: (root) => [...(projects.get(root)?.files.keys() ?? [])].filter((path) => !path.startsWith('../')).sort(),
     files: () => [...projects.values()].flatMap(({ root, files }) => [...files.keys()].map((path) => resolvePlace(root, path))),
+    textsOf: (root) => projects.get(root)?.files ?? new Map(),
     textOf: (root, path) => projects.get(root)?.files.get(path),
     changed(file) {
       const isMix = nameOf(file) === 'mix.exs';

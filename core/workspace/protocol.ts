@@ -155,6 +155,8 @@ export interface FileStatus {
   readonly configurationErrors?: number;
   /** Whether the project has more than `netsplit.maxFiles` files, so rules that need the whole project report nothing. */
   readonly projectTooLarge?: boolean;
+  /** Set once the default scan of the file's project has begun. */
+  readonly project?: ProjectStatus;
   /** How long linting the latest text took, in milliseconds. */
   readonly took?: number;
   /** Set while the latest text has not been linted, so the findings shown may be outdated. */
@@ -164,6 +166,20 @@ export interface FileStatus {
   /** The syntax error or limit that prevents a full check; line and column count from 1. `template` marks a file not meant to be valid. */
   readonly problem?: { readonly line: number; readonly column: number; readonly cause: string; readonly template?: true };
 }
+
+/** The outcome of the last scan of a project. */
+export interface ProjectStatus {
+  /** `checking` lasts until the first scan ends. With `maxFiles`, files or rules were left out. */
+  readonly state: 'checking' | 'checked' | 'maxFiles';
+  readonly files: number;
+  readonly errors: number;
+  readonly warnings: number;
+  /** The number of files in which a rule failed or did not finish. The log names them. */
+  readonly unfinished: number;
+}
+
+/** Notification to the server: no tab shows the file `{ uri }`, so it counts as closed until its diagnostics are pulled again. */
+export const tabClosed = 'netsplit/tabClosed';
 
 export type NotLinted = 'off' | 'excluded' | 'foreign';
 

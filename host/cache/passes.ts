@@ -1,6 +1,5 @@
-/** The cache for a process that lints a workspace again and again. Each pass is like a run of `check`, with the cache file in memory. */
+/** The cache for a process that lints a workspace again and again. Each pass is like a run of `check`. */
 
-import { isCap, type LintFinding, type LintResult } from '../../core/lint/linter';
 import type { Rule } from '../../core/lint/rule';
 import type { ProjectFacts } from '../../core/project/project';
 import type { Review, ReviewInput } from '../../core/review/review';
@@ -9,9 +8,10 @@ import type { ReadProblem } from '../../core/text/problem';
 import { createLinter, type LintedFile, type Linter } from '../../core/workspace/linting';
 import type { FrozenProject, Projects } from '../../core/workspace/projects';
 import type { FileSettings } from '../../core/workspace/workspace';
+import { fromStoredResult, type StoredResult, toStoredResult } from './findings';
+import { type CacheStorage, createCacheHistory } from './history';
 import { createProjectCache, type ProjectCache } from './project';
 import { cachedReview } from './review';
-import { emptyStoredCache, type StoredCache } from './stored';
 
 /** A pass sees each project as it was at the first `lint` in it. */
 export interface CachedPass {
@@ -31,16 +31,20 @@ interface OpenProject {
   readonly linter: Linter;
   /** Undefined for the files outside any project. */
   readonly frozen: FrozenProject | undefined;
+  /** Whether the results may have something of unsaved text. */
+  isDraft: boolean;
 }
 
-/** Returns a function that starts a pass. */
-export function createCachedPasses(rules: readonly Rule[], projects: Projects): () => CachedPass {
-  const stored = new Map<string | undefined, StoredCache>();
+/** Returns a function that starts a pass. Without `storage`, results last only as long as the process. */
+export function createCachedPasses(rules: readonly Rule[], projects: Projects, storage?: CacheStorage): () => CachedPass {
+  const history = createCacheHistory(projects, storage);
+  const byId = new Map(rules.map((rule) => [rule.id, rule]));
 
   function openAt(root: string | undefined): OpenProject {
-    const cache = createProjectCache(stored.get(root) ?? emptyStoredCache);
+    const isDraft = history.hasUnsavedText(root);
+    const cache = createProjectCache(history.read(root, isDraft));
     const frozen = root === undefined ? undefined : projects.freeze(root, cache);
-    return { cache, frozen, linter: createLinter(rules, { projects: frozen ?? projects }) };
+    return { cache, frozen, isDraft, linter: createLinter(rules, { projects: frozen ?? projects }) };
   }
 
   return () => {
@@ -53,7 +57,7 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects): 
         const { root, path } = settings;
         if (root !== undefined && projects.isTooLarge(root)) return undefined;
         const project = projectAt(root);
-        return root === undefined || project.frozen?.textOf(root, path) === text ? lintCached(project, settings, text) : undefined;
+        return root === undefined || project.frozen?.textOf(root, path) === text ? lintCached(project, settings, text, byId) : undefined;
       },
       problemOf(settings, text) {
         const { cache, linter } = projectAt(settings.root);
@@ -61,12 +65,16 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects): 
         return cache.remember({ path: settings.path, text, kind: 'syntax', key: '' }, () => [linter.problemOf(settings, text)])[0];
       },
       factsOf: (root) => (projectAt(root).frozen as FrozenProject).facts,
-      review: (input) => cachedReview(input, (root) => projectAt(root).cache),
+      review(input) {
+        // A review also describes the project's path dependencies.
+        projectAt(input.project.root).isDraft = [...open.values()].some(({ isDraft }) => isDraft);
+        return cachedReview(input, (root) => projectAt(root).cache);
+      },
       end(isComplete) {
-        if (isComplete) for (const root of stored.keys()) if (!open.has(root)) stored.delete(root);
-        for (const [root, { cache }] of open) {
+        if (isComplete) history.keepOnly(new Set(open.keys()));
+        for (const [root, { cache, isDraft }] of open) {
           const next = cache.toStore();
-          if (next) stored.set(root, next);
+          if (next) history.write(root, isDraft, next);
         }
         open.clear();
       },
@@ -74,20 +82,30 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects): 
   };
 }
 
-function lintCached({ cache, linter, frozen }: OpenProject, settings: FileSettings, text: string): LintedFile {
+function lintCached(
+  { cache, linter, frozen }: OpenProject,
+  settings: FileSettings,
+  text: string,
+  byId: ReadonlyMap<string, Rule>,
+): LintedFile {
   const file = { path: frozen ? settings.path : settings.file, text };
-  const lintWith = (rules: readonly Rule[]): LintedFile => linter.lint(settings, text, frozen?.facts, rules);
+  const lintWith = (ids: readonly string[]): LintedFile =>
+    linter.lint(
+      settings,
+      text,
+      frozen?.facts,
+      ids.flatMap((id) => byId.get(id) ?? []),
+    );
   const candidates = cache.remember({ ...file, kind: 'candidates', key: settings.identity() }, () =>
-    linter.candidates(settings, text, frozen?.facts),
+    linter.candidates(settings, text, frozen?.facts).map(({ id }) => id),
   );
   if (candidates.length === 0) return lintWith([]);
-  const slot = { ...file, kind: 'findings', key: [settings.identity(), ...candidates.map(({ id }) => id)].join() };
-  const result = cache.find<LintResult>(slot);
-  return result ? { ...lintWith([]), result } : cache.compute(slot, () => lintWith(candidates), resultToKeep);
-}
-
-/** Drops the functions, which hold on to the IR. Keeps nothing if a rule crashed. */
-function resultToKeep({ result: { findings, suppressed, failures } }: LintedFile): LintResult | undefined {
-  const plain = ({ suggestions: _, unless: __, ...finding }: LintFinding): LintFinding => finding;
-  return !failures.every(isCap) ? undefined : { findings: findings.map(plain), suppressed: suppressed.map(plain), failures, settled: [] };
+  const slot = { ...file, kind: 'findings', key: [settings.identity(), ...candidates].join() };
+  const known = cache.find<StoredResult>(slot);
+  if (known) return { ...lintWith([]), result: fromStoredResult(known, byId) };
+  return cache.compute(
+    slot,
+    () => lintWith(candidates),
+    ({ result }) => toStoredResult(result),
+  );
 }

@@ -1,20 +1,16 @@
 /** Wraps a linter so that it returns cached results while they are valid. */
 
 import type { CacheSlot } from '../../../core/analysis/sources/source-file';
-import { isCap, type LintFinding, type LintResult } from '../../../core/lint/linter';
+import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { rules as allRules } from '../../../core/rules/index';
 import type { ReadProblem } from '../../../core/text/problem';
 import { digestOf } from '../../../host/cache/digest';
+import { fromStoredResult, type StoredResult, toStoredResult } from '../../../host/cache/findings';
 import type { FileJob, FileLinter, LintJob } from '../lint/file-linter';
 import type { Cache } from './index';
 
-type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };
-
-interface StoredFindings {
-  readonly findings: readonly StoredFinding[];
-  readonly suppressed: readonly StoredFinding[];
-  readonly caps: readonly { readonly rule: string; readonly error: unknown }[];
+interface StoredFindings extends StoredResult {
   /** The line widths for which the edits were formatted. */
   readonly widths: string;
 }
@@ -27,8 +23,6 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const byId = new Map(rules.map((rule) => [rule.id, rule]));
   const hasAllRules = rules.length === allRules.length;
   const rulesKey = hasAllRules ? '' : digestOf(...byId.keys());
-  const restored = <Item extends { readonly rule: string }>(items: readonly Item[]) =>
-    items.map(({ rule, ...rest }) => ({ ...rest, rule: byId.get(rule) as Rule }));
 
   const cached = <Value>(job: Omit<FileJob, 'project'>, kind: string, key: string, work: () => Value): Value =>
     cache.of(job.settings.root).remember(slotOf(job, kind, key), work);
@@ -72,12 +66,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
           () => linter.lint(job),
           ({ result }) => (job.previous ? undefined : toStored(result, widthsOf(job))),
         );
-      const result = {
-        findings: restored(known.findings),
-        suppressed: restored(known.suppressed),
-        failures: restored(known.caps),
-        settled: [],
-      };
+      const result = fromStoredResult(known, byId);
       // Build the rest of the return value cheaply: without candidate rules, nothing is linted or parsed.
       return { ...linter.lint({ ...job, candidates: [] }), result };
     },
@@ -93,10 +82,7 @@ const slotOf = ({ settings: { root, path, file }, text }: Omit<FileJob, 'project
 
 const widthsOf = ({ formatting, fixFormatting }: LintJob): string => `${formatting?.width} ${fixFormatting?.width}`;
 
-/** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */
-function toStored({ findings, suppressed, failures }: LintResult, widths: string): StoredFindings | undefined {
-  const plain = ({ rule, suggestions: _, unless: __, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
-  if (!failures.every(isCap)) return undefined;
-  const caps = failures.map(({ rule, error }) => ({ rule: rule.id, error }));
-  return { findings: findings.map(plain), suppressed: suppressed.map(plain), caps, widths };
+function toStored(result: LintResult, widths: string): StoredFindings | undefined {
+  const stored = toStoredResult(result);
+  return stored && { ...stored, widths };
 }
