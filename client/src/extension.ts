@@ -49,6 +49,7 @@ import { registerPreview } from './preview/preview';
 import { registerReview } from './review';
 import { offerReview } from './review-offer';
 import { discardCancelledPulls } from './server/cancelled-pulls';
+import { reportClosedTabs } from './server/closed-tabs';
 import { createCrashHandler, showServerError } from './server/crashes';
 import { copyDebugInfo } from './server/debug-info';
 import { showStatus } from './server/status';
@@ -98,9 +99,12 @@ export async function activate(
     middleware: {
       provideCodeActions: createCodeActionMiddleware(() => started, confirmed),
       executeCommand: showFullCaveat,
-      ...discardCancelledPulls(
-        () => new CancellationError(),
-        () => linted.fire(),
+      ...reportClosedTabs(
+        () => started,
+        discardCancelledPulls(
+          () => new CancellationError(),
+          () => linted.fire(),
+        ),
       ),
     },
   });

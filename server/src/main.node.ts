@@ -2,6 +2,7 @@
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { URI, Utils } from 'vscode-uri';
 import { createCachedPasses } from '../../host/cache/passes';
+import { openServerStorage } from '../../host/cache-files';
 import { disk } from '../../host/disk';
 import { limitYoungGeneration, tuneForServer } from '../../host/v8-flags';
 import { refusingAfterShutdown } from './protocol/shutdown';
@@ -13,7 +14,8 @@ if (!process.argv.some((argument) => /^--(stdio|node-ipc|socket|pipe)(=|$)/.test
 
 startServer(createConnection(ProposedFeatures.all, refusingAfterShutdown()), {
   disk,
-  createCachedPasses,
+  createCachedPasses: (rules, projects) =>
+    createCachedPasses(rules, projects, openServerStorage({ env: process.env, program: __filename })),
   beforeParse: limitYoungGeneration,
   pages: Utils.joinPath(URI.file(__dirname), '../docs/rules').toString(),
 });

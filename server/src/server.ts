@@ -46,10 +46,12 @@ import {
   type OutlookParams,
   outlookRequest,
   type ProjectReview,
+  type ProjectStatus,
   type ReleaseSetupParams,
   racesInFile,
   releaseSetupRequest,
   reviewOfProject,
+  tabClosed,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
 import { doubtsAt, outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
@@ -146,9 +148,16 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     onConfiguration: errors.publish,
   });
   const { projects, configurations } = workspace;
-  const workspaceFiles = createWorkspaceFiles({ documents, workspace, settings, folders: () => folders, log });
   const lintingOptions = { rules, workspace, settingsOf, folders: () => folders, log };
   const linting = createLintService({ ...lintingOptions, onLate: () => diagnostics.refresh() });
+  const { documentSettingsOf } = linting;
+  const workspaceFiles = createWorkspaceFiles({
+    ...lintingOptions,
+    documents,
+    settings,
+    documentSettingsOf,
+    hasDisk: place.disk !== undefined,
+  });
   const evidenceOf = createEvidenceHandler({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
   const answers = createDocumentHandlers({
     rules,
@@ -159,9 +168,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     support,
     pages: support.options.pages ?? place.pages,
     onOutdated: (uri) => fileChanged(uri) && diagnostics.refresh(),
+    projectStatusOf: (root): ProjectStatus | undefined => diagnostics.workspace.statusOf(root),
     log,
   });
-  const { diagnose, diagnoseClosed } = answers;
+  const { diagnose, lintInPass, toDiagnostics } = answers;
   const startPass = place.createCachedPasses?.(rules, projects);
   const diagnostics = createDiagnosticsService({
     connection,
@@ -169,11 +179,14 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     documents,
     files,
     diagnose,
-    diagnoseClosed,
+    lintInPass,
+    toDiagnostics,
+    log,
     startPass,
     settingsOf,
     workspaceFiles,
   });
+  const { yieldTo } = diagnostics.workspace;
   const updatePullRegistration = createPullRegistration(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const registerPull = async () => (support.dynamicPull ? updatePullRegistration() : undefined);
 
@@ -235,7 +248,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     logRejection(connection, 'Offering diagnostics', registerPull());
   });
   connection.onCodeAction((request, token) =>
-    respondWithFallback(connection, 'textDocument/codeAction', token, [], answers.codeActions(request, token)),
+    respondWithFallback(connection, 'textDocument/codeAction', token, [], yieldTo(answers.codeActions(request, token))),
   );
   connection.onExecuteCommand(async ({ command, arguments: [message] = [] }) => {
     if (command !== caveatCommand || typeof message !== 'string')
@@ -243,7 +256,9 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     await connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Info, message });
     return null;
   });
-  connection.onHover((request, token) => respondWithFallback(connection, 'textDocument/hover', token, null, answers.hover(request)));
+  connection.onHover((request, token) =>
+    respondWithFallback(connection, 'textDocument/hover', token, null, yieldTo(answers.hover(request))),
+  );
   connection.languages.semanticTokens.on(({ textDocument }, token) =>
     respondWithFallback<SemanticTokens, void>(
       connection,
@@ -260,6 +275,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     respondWithFallback(connection, 'workspace/diagnostic', token, { items: [] }, diagnostics.workspace.pull(request, token, progress)),
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
+  connection.onNotification(tabClosed, ({ uri }: FileParams) => {
+    diagnostics.workspace.setTab(uri, false);
+    logRejection(connection, `Closing the tab of ${uri}`, diagnostics.workspace.closed(uri));
+  });
   connection.onRequest(fileContextRequest, ({ uri }: FileParams) => fileContextAt(uri, workspace, linting));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));
@@ -323,7 +342,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
         ...(support.folders && { workspace: { workspaceFolders: { supported: true, changeNotifications: true } } }),
         ...(support.pull &&
           !support.dynamicPull && {
-            diagnosticProvider: pullOptions(parseSettings(support.options.settings).workspaceDiagnostics !== 'off'),
+            diagnosticProvider: pullOptions(workspaceFiles.scopeFor(parseSettings(support.options.settings)) !== 'off'),
           }),
       },
     },

@@ -1,13 +1,13 @@
 /** Measures the server's CPU time and memory after *Check All Files*, in a copy of an application. Reads both from Linux's `/proc`. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { FileChangeType } from 'vscode-languageserver/node';
 import { lintWorkspace, type WorkspaceSummary } from '../../core/workspace/protocol';
 import { startEditor, uriOf } from '../lsp/editor';
 import { problemsOf } from '../lsp/problems';
 import { nodeIpcOf, stdioWith, type Transport } from '../lsp/transports';
+import { copyOf, cpuSecondsOf, megabytesOf } from './editor-server';
 
 const editsPerSave = 100;
 
@@ -55,18 +55,13 @@ export async function measureSaves(application: string, against: string | undefi
 type Session = Awaited<ReturnType<typeof startSession>>;
 
 async function startSession(name: string, transport: Transport, application: string, after: (end: () => unknown) => void) {
-  const root = mkdtempSync(path.join(tmpdir(), 'netsplit-saves-'));
-  after(() => rmSync(root, { recursive: true }));
-  cpSync(application, root, { recursive: true, filter: (file) => !/^(?:\.git|deps|_build|node_modules)$/.test(path.basename(file)) });
-  mkdirSync(path.join(root, '.git'));
+  const { root, sources } = copyOf(application, after);
   const editor = await startEditor({ after: (end) => after(end as () => unknown) }, transport, { folders: [uriOf(root)] });
   const problems = problemsOf(editor);
   const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
-  const sources = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((file) => /(?:^|\/)lib\/.*\.ex$/.test(file));
-  const bySize = sources.map((file) => ({ file, size: read(file).length })).sort((a, b) => b.size - a.size);
   // The largest file, a large one and the median.
-  const tabs = [...new Set([0, 0.05, 0.5].map((rank) => bySize[Math.floor(rank * bySize.length)]!.file))];
-  const unchanged = bySize.at(-1)!.file;
+  const tabs = [...new Set([0, 0.05, 0.5].map((rank) => sources[Math.floor(rank * sources.length)]!))];
+  const unchanged = sources.at(-1)!;
   let typed = 0;
   return {
     name,
@@ -107,20 +102,11 @@ async function startSession(name: string, transport: Transport, application: str
 
 async function measure(step: string, sessions: readonly Session[], act: (session: Session) => Promise<unknown>): Promise<void> {
   const cells = sessions.map(async (session) => {
-    const before = cpuSecondsOf(session);
+    const before = cpuSecondsOf(session.pid);
     await act(session);
-    const peakKib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${session.pid}/status`, 'utf8'))?.[1]);
-    return `${(cpuSecondsOf(session) - before).toFixed(2)} s, ${((peakKib * 1024) / 1e6).toFixed(0)} MB`;
+    return `${(cpuSecondsOf(session.pid) - before).toFixed(2)} s, ${megabytesOf(session.pid, 'VmHWM').toFixed(0)} MB`;
   });
   printRow(step, await Promise.all(cells));
-}
-
-/** The user and system time of all threads. */
-function cpuSecondsOf({ pid }: Session): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    .replace(/^.*\) /, '')
-    .split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / 100;
 }
 
 const printRow = (label: string, cells: readonly string[]): void =>

@@ -1,6 +1,6 @@
-// npm run bench:editor -- [--only keystroke|save] [--against BUILT_CHECKOUT] [--edits N] [PATH…]
+// npm run bench -- editor [--only keystroke|project|save] [--against BUILT_CHECKOUT] [--edits N] [PATH…]
 // Compares the time from a keystroke to diagnostics with the time to parse the edited file. The project has 10,000 files, made of copies of
-// one application. Then measures saves in the application itself: see `editor-saves.ts`.
+// one application. Then measures the application itself: see `editor-project.ts` and `editor-saves.ts`.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,9 @@ import { loadParser } from '../../core/elixir/parser';
 import { type Editor, startEditor, uriOf } from '../lsp/editor';
 import { stdio } from '../lsp/transports';
 import { cacheClearingSource, inTransaction } from '../support/cross-file';
+import { measureProject } from './editor-project';
 import { measureSaves } from './editor-saves';
+import { median, timed } from './editor-server';
 import { grownProject } from './grown-project';
 
 const rounds = 21;
@@ -91,15 +93,6 @@ async function timeCrossFileUpdate(editor: Editor, project: string): Promise<num
   return median(times);
 }
 
-async function timed<Result>(work: () => Promise<Result>): Promise<[Result, number]> {
-  const start = performance.now();
-  return [await work(), performance.now() - start];
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
-}
-
 const files = 10_000;
 
 async function measureKeystrokes(applications: readonly string[]): Promise<void> {
@@ -122,9 +115,12 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { only: { type: 'string' }, against: { type: 'string' }, edits: { type: 'string', default: '1000' } },
 });
-assert.ok([undefined, 'keystroke', 'save'].includes(values.only), '--only takes `keystroke` or `save`.');
+assert.ok([undefined, 'keystroke', 'project', 'save'].includes(values.only), '--only takes `keystroke`, `project` or `save`.');
 assert.match(values.edits, /^\d+$/, '--edits takes a number.');
 const applications = positionals.length > 0 ? positionals : ['examples/inventory'];
-if (values.only !== 'save') await measureKeystrokes(applications);
-if (values.only !== 'keystroke')
-  for (const application of applications) await measureSaves(application, values.against, Number(values.edits));
+const isWanted = (part: string): boolean => (values.only ?? part) === part;
+if (isWanted('keystroke')) await measureKeystrokes(applications);
+for (const application of applications) {
+  if (isWanted('project')) await measureProject(application);
+  if (isWanted('save')) await measureSaves(application, values.against, Number(values.edits));
+}

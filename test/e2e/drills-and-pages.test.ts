@@ -8,3 +8,4 @@ import './stories/edits';
 import './stories/preview';
 import './stories/problems';
 import './stories/typing';
+import './stories/whole-project';

@@ -65,6 +65,7 @@ step('the language status shows the finding counts and the configuration file', 
 
 step('the Problems panel lists findings with rule, line and related location', async () => {
   await workbench.run('Problems: Focus on Problems View');
+  await workbench.filterProblems('inventory/quorum.ex');
   const rows = workbench.problems();
   await rows.filter({ hasText: 'quorum-forgets-self' }).waitFor();
   const texts = (await rows.allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());

@@ -25,6 +25,8 @@ export interface Workbench {
   point(at: Locator, ...seen: readonly Locator[]): Promise<void>;
   /** Rows of the Problems panel. */
   problems(): Locator;
+  /** Fills in the filter of the visible Problems panel, which renders only the rows that fit. */
+  filterProblems(text: string): Promise<void>;
   /** The language status item in the status bar. Hovering over it shows `statusRows`. */
   readonly status: Locator;
   /** Rows of the language status. */
@@ -144,6 +146,7 @@ export function workbenchOf(page: Page): Workbench {
     hover,
     point,
     problems: () => page.locator('.markers-panel .monaco-list-row'),
+    filterProblems: (text) => page.getByPlaceholder(/^Filter \(e\.g\. text/).fill(text),
     status: page.locator('[id="status.languageStatus"]'),
     statusRows: () => page.locator('.hover-language-status:visible'),
     messages: () => page.locator('.notification-toast:visible'),

@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { createConnection, type Message, StreamMessageReader, StreamMessageWriter } from 'vscode-languageserver/node';
 import { createCachedPasses } from '../../host/cache/passes';
+import { openServerStorage } from '../../host/cache-files';
 import { disk } from '../../host/disk';
 import { refusingAfterShutdown } from '../../server/src/protocol/shutdown';
 import { type ServerHost, startServer } from '../../server/src/server';
@@ -43,5 +44,11 @@ const inMemoryOn = (host: ServerHost): Transport => ({
 });
 
 export const inMemory = inMemoryOn({ disk, createCachedPasses });
+
+/** Keeps its results in the cache folder `home`. Any unchanging file can stand for the bundle. */
+export function inMemoryWithCacheIn(home: string): Transport {
+  const owner = { env: { XDG_CACHE_HOME: home }, program: path.resolve('LICENSE') };
+  return inMemoryOn({ disk, createCachedPasses: (rules, projects) => createCachedPasses(rules, projects, openServerStorage(owner)) });
+}
 
 export const inMemoryWithoutCache = inMemoryOn({ disk });

@@ -50,6 +50,9 @@ const bundle = path.resolve('dist/server.js');
 /** Passes on the V8 flags that scripts/test.ts sets for short-lived processes. */
 const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
 
+/** Keeps the server's results out of the user's cache. */
+const envWith = (cache = path.resolve('out/test/cache')): NodeJS.ProcessEnv => ({ ...process.env, XDG_CACHE_HOME: cache });
+
 /** Kills the child when the test ends. `ended` resolves with its exit code. */
 function killAfterTest<Child extends ChildProcess>(
   t: Pick<TestContext, 'after'>,
@@ -76,7 +79,7 @@ export const stdioWith = (args: readonly string[]): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
-    const server = killAfterTest(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe' }));
+    const server = killAfterTest(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe', env: envWith() }));
     return processServer(server, new StreamMessageReader(server.child.stdout), new StreamMessageWriter(server.child.stdin));
   },
 });
@@ -91,11 +94,11 @@ export const stdio = process.env.NETSPLIT_TEST_BYTECODE
   ? stdioWith([path.resolve('out/test/lsp/start-server.cjs'), ...execArgv])
   : plainStdio;
 
-export const nodeIpcOf = (bundle: string): Transport => ({
+export const nodeIpcOf = (bundle: string, cache?: string): Transport => ({
   name: 'node-ipc',
   hasDisk: true,
   async start(t) {
-    const server = killAfterTest(t, fork(bundle, ['--node-ipc'], { silent: true }));
+    const server = killAfterTest(t, fork(bundle, ['--node-ipc'], { silent: true, env: envWith(cache) }));
     return processServer(server, new IPCMessageReader(server.child), new IPCMessageWriter(server.child));
   },
 });
@@ -111,7 +114,7 @@ export const socket: Transport = {
     listener.listen(0, '127.0.0.1');
     await once(listener, 'listening');
     const { port } = listener.address() as AddressInfo;
-    const server = killAfterTest(t, spawn(process.execPath, [...execArgv, bundle, `--socket=${port}`], { stdio: 'pipe' }));
+    const server = killAfterTest(t, spawn(process.execPath, [...execArgv, bundle, `--socket=${port}`], { stdio: 'pipe', env: envWith() }));
     const died = server.ended.then((code) => assert.fail(`The server ended with ${code} before it connected.`));
     const [connection] = (await Promise.race([once(listener, 'connection'), died])) as [Socket];
     t.after(() => connection.destroy());

@@ -5,7 +5,7 @@
 import type { DiagnosticProviderMiddleware } from 'vscode-languageclient';
 
 /**
- * `cancelled` creates the error that makes the client library pull again. `onReport` is called when a document's diagnostics have arrived.
+ * `cancelled` creates the error that makes the client library pull again. `onReport` is called when a pull has been answered.
  */
 export function discardCancelledPulls(cancelled: () => Error, onReport: () => void): Required<DiagnosticProviderMiddleware> {
   return {
@@ -15,9 +15,12 @@ export function discardCancelledPulls(cancelled: () => Error, onReport: () => vo
       onReport();
       return report;
     },
-    provideWorkspaceDiagnostics: (previous, token, report, next) =>
-      next(previous, token, (chunk) => {
+    async provideWorkspaceDiagnostics(previous, token, report, next) {
+      const rest = await next(previous, token, (chunk) => {
         if (!token.isCancellationRequested) report(chunk);
-      }),
+      });
+      if (!token.isCancellationRequested) onReport();
+      return rest;
+    },
   };
 }

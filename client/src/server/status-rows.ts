@@ -27,6 +27,8 @@ export const slowLintMs = 1000;
 /** Shown during linting, in place of counts that may be stale. */
 export const checkingRow: StatusRow = { text: 'Netsplit is checking this file', busy: true };
 
+const problemsCommand = { title: 'Problems', command: 'workbench.actions.view.problems' };
+
 /** Shows the server's state, or else the finding counts for this file and for all others. */
 export function findingsRow(state: ServerState, status: FileStatus | undefined, here: SeverityCounts, elsewhere: number): StatusRow {
   if (state === 'starting') return { text: 'Netsplit is starting', busy: true };
@@ -49,8 +51,24 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   return {
     text: `Netsplit: ${total === 0 ? (status?.problem || status?.unfinished?.length ? 'not fully checked' : 'no findings') : countWithNoun(total, 'finding')}`,
     ...(detail && { detail }),
-    command: { title: 'Problems', command: 'workbench.actions.view.problems' },
+    command: problemsCommand,
   };
+}
+
+/** Shows how far the file's project has been checked. Returns undefined unless `netsplit.workspaceDiagnostics` is `project`. */
+export function projectRow({ project, projectTooLarge }: FileStatus): StatusRow | undefined {
+  if (!project) return undefined;
+  const { state, files, errors, warnings, unfinished } = project;
+  if (state === 'checking') return { text: 'Netsplit is checking the project' };
+  const partial = { text: 'Netsplit: project not fully checked', severity: 'warning' } as const;
+  if (state === 'maxFiles' || projectTooLarge)
+    return { ...partial, detail: 'more files than netsplit.maxFiles', command: settingCommand('netsplit.maxFiles') };
+  if (unfinished > 0) {
+    const command = { title: 'Show Log', command: 'netsplit.showLog' };
+    return { ...partial, detail: `a rule did not finish in ${countWithNoun(unfinished, 'file')}`, command };
+  }
+  const detail = `${countWithNoun(errors, 'error')}, ${countWithNoun(warnings, 'warning')} in ${countWithNoun(files, 'file')}`;
+  return { text: 'Netsplit: project checked', detail, command: problemsCommand };
 }
 
 /** Shows which `.netsplit.json` applies to the file. `name` converts its URI to a display path. */

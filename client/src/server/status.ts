@@ -20,6 +20,7 @@ import {
   configurationRow,
   findingsRow,
   incompleteOrSlowRow,
+  projectRow,
   type ServerState,
   type SeverityCounts,
   type StatusRow,
@@ -30,7 +31,7 @@ const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 /** The debounce delay after typing, and how long to wait for the server before showing a busy indicator. */
 const statusDelayMs = 300;
 
-/** Creates the language status items and keeps them up to date. `linted` fires when a document's diagnostics have arrived. */
+/** Creates the language status items and keeps them up to date. `linted` fires when the diagnostics of a document or of the workspace have arrived. */
 export function showStatus(client: BaseLanguageClient, linted: Event<void>): Disposable {
   const findings = languages.createLanguageStatusItem('netsplit.findings', selector);
   findings.name = 'Netsplit: Findings';
@@ -63,6 +64,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     clearTimeout(waiting);
     const { here, elsewhere } = countFindings(document);
     applyRow(findings, findingsRow(state, status, here, elsewhere));
+    show('netsplit.project', 'Netsplit: Project', status && projectRow(status), lintedDocuments);
     show('netsplit.configuration', 'Netsplit: Configuration', status && configurationRow(status, workspaceRelativePath));
     show('netsplit.limit', 'Netsplit: Limits', status && incompleteOrSlowRow(status), lintedDocuments);
   }

@@ -1,7 +1,8 @@
 /** Keeps the diagnostics of open documents up to date: by pull if the client supports it, otherwise by publishing. */
-import type { DocumentDiagnosticParams, DocumentDiagnosticReport } from 'vscode-languageserver';
+import type { DocumentDiagnosticParams, DocumentDiagnosticReport, TextDocuments } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { BaselineParams } from '../../../core/workspace/protocol';
+import type { DocumentHandlers } from '../document/requests';
 import type { ClientSupport } from '../protocol/client-capabilities';
 import { logRejection } from '../protocol/logged-failures';
 import type { Settings } from '../protocol/settings';
@@ -13,6 +14,9 @@ const debounceMs = 100;
 
 /** Milliseconds without a change after which the other open documents are linted again. */
 const typingPauseMs = 500;
+
+/** Milliseconds without an edit, a save or a change on disk, after which a scan goes on. Longer than the delay of auto save. */
+const scanPauseMs = 2000;
 
 /** A document with more characters gets a quick lint during typing, and a full one when typing pauses. */
 const quickLintThreshold = 30_000;
@@ -32,7 +36,8 @@ export interface DiagnosticsService {
   stop(): void;
 }
 
-export interface DiagnosticsOptions extends WorkspaceOptions {
+export interface DiagnosticsOptions extends WorkspaceOptions, Pick<DocumentHandlers, 'diagnose'> {
+  readonly documents: TextDocuments<TextDocument>;
   readonly support: ClientSupport;
   settingsOf(uri: string): Promise<Settings>;
 }
@@ -40,7 +45,7 @@ export interface DiagnosticsOptions extends WorkspaceOptions {
 export function createDiagnosticsService(options: DiagnosticsOptions): DiagnosticsService {
   const { connection, support, documents, diagnose, settingsOf } = options;
   const reports = createReportCache();
-  const workspace = createWorkspaceDiagnostics(options, reports);
+  const workspace = createWorkspaceDiagnostics(options);
   /** The version of each document when it was last opened or saved. */
   const clean = new Map<string, number>();
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
@@ -115,6 +120,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     previousResultId,
     includeBaseline,
   }: DocumentDiagnosticParams & BaselineParams): Promise<DocumentDiagnosticReport> {
+    if (!includeBaseline) workspace.setTab(uri, true);
     await turnOf(uri);
     const { run } = await settingsOf(uri);
     const document = documents.get(uri);
@@ -155,15 +161,19 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
   }
 
   return {
-    pull,
+    pull: (params) => workspace.yieldTo(pull(params)),
     workspace,
     opened(document) {
       clean.set(document.uri, document.version);
+      // The client is about to pull the document.
+      workspace.pause(debounceMs);
+      logRejection(connection, `Opening ${document.uri}`, workspace.followRoots());
     },
     changed(document) {
       current = document.uri;
       if (!support.pull) schedule(document.uri, isDirty(document) ? debounceMs : 0);
       if (!isDirty(document)) return;
+      workspace.pause(scanPauseMs);
       edited.add(document);
       clearTimeout(typing);
       typing = setTimeout(pausedTyping, typingPauseMs);
@@ -176,7 +186,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
       reports.forget(uri);
       // A scan may have seen an unsaved edit, even one that was undone since.
       if (isDirty(document)) workspace.invalidate();
-      else logRejection(connection, `Closing ${uri}`, workspace.closedUnchanged(uri));
+      logRejection(connection, `Closing ${uri}`, workspace.closed(uri));
       clean.delete(uri);
       if (support.pull) return;
       clearTimeout(timers.get(uri));
@@ -185,6 +195,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     },
     refresh() {
       isWorkspaceStale = true;
+      workspace.pause(scanPauseMs);
       scheduleRefresh();
     },
     refreshOpen: scheduleRefresh,

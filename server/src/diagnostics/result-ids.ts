@@ -17,11 +17,13 @@ export interface ReportCache {
   forget(uri: string): void;
 }
 
+/** Makes result ids unique across restarts: the client may still hold one from the previous server. */
+const epoch = Date.now().toString(36);
+/** Shared by all caches, because a client may send the id of a document's report with a pull of the workspace. */
+let count = 0;
+
 export function createReportCache(): ReportCache {
   const sent = new Map<string, { readonly resultId: string; readonly diagnostics: readonly Diagnostic[]; readonly json: string }>();
-  // Makes result ids unique across restarts: the client may still hold one from the previous server.
-  const epoch = Date.now().toString(36);
-  let count = 0;
 
   function last(uri: string, previous: string | undefined): Report | undefined {
     const known = sent.get(uri);

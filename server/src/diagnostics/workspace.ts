@@ -4,9 +4,9 @@ import {
   CancellationTokenSource,
   type Connection,
   type Diagnostic,
+  DiagnosticSeverity,
   type ProgressToken,
   type ResultProgressReporter,
-  type TextDocuments,
   type WorkDoneProgressReporter,
   type WorkspaceDiagnosticParams,
   type WorkspaceDiagnosticReport,
@@ -15,15 +15,15 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
-import { textOf } from '../../../core/workspace/files';
-import type { WorkspaceSummary } from '../../../core/workspace/protocol';
+import { pathWithin } from '../../../core/workspace/places';
+import type { ProjectStatus, WorkspaceSummary } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
-import type { OverlayFileSystem } from '../files/open-files';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
 import { createFileProgress } from '../protocol/file-progress';
 import { logRejection } from '../protocol/logged-failures';
 import { normalizedPathOf } from '../protocol/uris';
-import type { ReportCache } from './result-ids';
+import { createReportCache } from './result-ids';
+import { type ScanControl, type ScannedFile, type ScanOptions, scanFiles } from './scan';
 
 /** The number of file reports in one partial result. */
 const reportBatchSize = 20;
@@ -45,33 +45,34 @@ export interface WorkspaceDiagnostics {
   files(): readonly string[];
   /** Marks the results as stale, and wakes any waiting pull. */
   invalidate(): void;
-  /** Repeats the file's last report without linting, because a client may drop the diagnostics of a document that it closes. */
-  closedUnchanged(uri: string): Promise<void>;
+  /** Holds back the scans of the scope `project` until `work` has ended, because open files come first. Returns `work`. */
+  yieldTo<Result>(work: Promise<Result>): Promise<Result>;
+  /** Like `yieldTo`, for a number of milliseconds. */
+  pause(ms: number): void;
+  /** Starts a scan if the open documents have changed which projects are covered. */
+  followRoots(): Promise<void>;
+  /** Reports a closed file again without linting: a client keeps or drops what the open document had. */
+  closed(uri: string): Promise<void>;
+  /** Sets whether a tab shows an open document. Without one, its file is reported as a closed one. */
+  setTab(uri: string, hasTab: boolean): void;
+  /** Undefined unless a scan of the scope `project` covers the project at `root`. */
+  statusOf(root: string): ProjectStatus | undefined;
   /** What the last scan found in a file; nothing if that scan is stale. */
   diagnosticsOf(uri: string): readonly Diagnostic[];
   /** Releases all pending requests. */
   stop(): void;
 }
 
-export interface WorkspaceOptions {
+export interface WorkspaceOptions extends ScanOptions {
   readonly connection: Connection;
-  readonly documents: TextDocuments<TextDocument>;
-  readonly files: OverlayFileSystem;
-  /** Lints `text` as the content of `uri`. With the effort `complete`, waits for the project to load. */
-  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
-  diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
   /** Undefined if the host has no cache. */
   readonly startPass: (() => CachedPass) | undefined;
   readonly workspaceFiles: WorkspaceFiles;
 }
 
 /** The state of one pass over the workspace's files. */
-interface Scan {
-  readonly token: CancellationToken;
-  /** Resolves when the token is cancelled. */
-  readonly cancelled: Promise<undefined>;
+interface Scan extends ScanControl {
   cancel(): void;
-  readonly pass: CachedPass | undefined;
   files: number;
   findings: number;
   ended: WorkspaceSummary['ended'];
@@ -86,8 +87,9 @@ interface Question {
   answer(summary: WorkspaceSummary): void;
 }
 
-export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: ReportCache): WorkspaceDiagnostics {
-  const { connection, documents, files, diagnose, diagnoseClosed, startPass, workspaceFiles } = options;
+export function createWorkspaceDiagnostics(options: WorkspaceOptions): WorkspaceDiagnostics {
+  const { connection, files, startPass, workspaceFiles } = options;
+  const reports = createReportCache();
   /** Incremented on every change. `scanned` is the generation last linted, and `givenUp` the one whose scan the user cancelled. */
   let generation = 0;
   let scanned = -1;
@@ -98,19 +100,32 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   let stopped = false;
   let scannedRoots: readonly string[] = [];
   /** What scans last reported, by normalised path. */
-  const results = new Map<string, { readonly uri: string; readonly diagnostics: readonly Diagnostic[] }>();
-  /** The paths of the reported files whose result ids have not yet been compared with the client's. */
+  const results = new Map<string, ScannedFile>();
+  /** The URIs of the reported or closed files whose result ids have not yet been compared with the client's. */
   const unconfirmed = new Set<string>();
+  /** The documents that are still open, although no tab shows them. */
+  const hidden = new WeakSet<TextDocument>();
+  /** The requests and timers that hold back a scan. */
+  const holds = new Set<Promise<unknown>>();
+  const pauses = new Set<ReturnType<typeof setTimeout>>();
+  const statuses = new Map<string, ProjectStatus>();
+
+  const resultOf = (uri: string): ScannedFile | undefined => results.get(normalizedPathOf(URI.parse(uri)));
+
+  function isShown(uri: string): boolean {
+    const document = files.document(normalizedPathOf(URI.parse(uri)));
+    return document !== undefined && !hidden.has(document);
+  }
 
   /**
    * Returns the reports that the client lacks, because cancelling a pull discards those in transit. Each is resent only once, so a client
    * that keeps no result ids cannot cause a loop.
    */
   function lostReports(previous: ReadonlyMap<string, string>): WorkspaceDocumentDiagnosticReport[] {
-    const closed = [...unconfirmed].flatMap((file) => (files.document(file) ? [] : (results.get(file) ?? [])));
+    const closed = [...unconfirmed].filter((uri) => !isShown(uri));
     unconfirmed.clear();
-    return closed.flatMap(({ uri, diagnostics }) => {
-      const report = reports.of(uri, diagnostics, previous.get(uri));
+    return closed.flatMap((uri) => {
+      const report = reports.of(uri, resultOf(uri)?.whileClosed ?? [], previous.get(uri));
       return report.kind === 'full' ? { ...report, uri, version: null } : [];
     });
   }
@@ -125,6 +140,27 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     waiting.clear();
   }
 
+  async function followRoots(): Promise<void> {
+    const roots = await workspaceFiles.roots();
+    if (roots.length !== scannedRoots.length || roots.some((root) => !scannedRoots.includes(root))) touched();
+  }
+
+  function nextWake(token: CancellationToken): Promise<void> {
+    return new Promise((resume) => {
+      const cancelling = token.onCancellationRequested(() => resume());
+      waiting.add(() => {
+        cancelling.dispose();
+        resume();
+      });
+    });
+  }
+
+  /** Resolves when a scan may go on. Only the scope `project` waits, since the user has not asked for its scans. */
+  async function untilIdle(token: CancellationToken): Promise<void> {
+    while ((await workspaceFiles.scope()) === 'project' && holds.size + pauses.size > 0 && !stopped && !token.isCancellationRequested)
+      await nextWake(token);
+  }
+
   async function* workspaceReports(
     scan: Scan,
     { uris, complete }: FoundFiles,
@@ -133,31 +169,30 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const seen = new Set<string>();
     const countFile = createFileProgress(uris.length, () => [scan, ...asked].map(({ progress }) => progress));
     // Lint the files with findings first, so that fixed findings disappear quickly.
-    for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
-      if (scan.token.isCancellationRequested) return;
-      const file = normalizedPathOf(URI.parse(uri));
-      const document = files.document(file);
-      const name = document?.uri ?? uri;
-      seen.add(name);
-      const text = await textOf(files, file);
-      const linting =
-        text === undefined ? [] : document ? diagnose(name, () => document.getText(), 'complete') : diagnoseClosed(name, text, scan.pass);
-      // The first load of a large project is slow, so stop waiting for it on cancellation.
-      const diagnostics = await Promise.race([linting, scan.cancelled]);
-      if (diagnostics === undefined) return;
-      results.set(file, { uri: name, diagnostics });
-      unconfirmed.add(file);
+    for await (const result of scanFiles(new Set([...uris.filter(reports.hasFindings), ...uris]), scan, options)) {
+      const { file, uri, version } = result;
+      const diagnostics = isShown(uri) ? result.whileOpen : result.whileClosed;
+      seen.add(uri);
+      results.set(file, result);
+      unconfirmed.add(uri);
       scan.files++;
       scan.findings += diagnostics.length;
-      yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
+      yield { ...reports.of(uri, diagnostics, previous.get(uri)), uri, version };
       await countFile();
     }
     if (scan.token.isCancellationRequested) return;
     for (const [file, { uri }] of results) if (!seen.has(uri)) results.delete(file);
     for (const uri of previous.keys()) {
-      if (!seen.has(uri) && !documents.get(uri)) yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
+      if (!seen.has(uri) && !isShown(uri)) yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
     }
     scan.ended = complete ? 'complete' : 'maxFiles';
+  }
+
+  /** Looks again after a change meanwhile, such as the opening of the first document, which would otherwise cost a second scan. */
+  async function planScan(): Promise<{ readonly started: number; readonly roots: readonly string[]; readonly isBrief: boolean }> {
+    const started = generation;
+    const [roots, scope] = [await workspaceFiles.roots(), await workspaceFiles.scope()];
+    return started === generation ? { started, roots, isBrief: scope === 'project' } : planScan();
   }
 
   async function scanWorkspace(
@@ -165,28 +200,37 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     token: CancellationToken,
     report: (report: WorkspaceDocumentDiagnosticReport) => void,
   ): Promise<void> {
-    const started = generation;
+    await untilIdle(token);
+    const { started, roots, isBrief } = await planScan();
+    if (!isBrief) statuses.clear();
     const cancellation = new CancellationTokenSource();
     const scan: Scan = {
       token: cancellation.token,
       cancelled: new Promise((resolve) => cancellation.token.onCancellationRequested(() => resolve(undefined))),
       cancel: () => cancellation.cancel(),
       pass: startPass?.(),
+      isBrief,
+      nextTurn: () => untilIdle(cancellation.token),
       files: 0,
       findings: 0,
       ended: 'cancelled',
     };
     running = scan;
     const cancelling = token.onCancellationRequested(() => cancellation.cancel());
-    if (token.isCancellationRequested) cancellation.cancel();
+    if (token.isCancellationRequested || stopped) cancellation.cancel();
     const tell = () => logRejection(connection, 'Showing the progress', show(scan));
-    const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), progressDelayMs);
+    const showing = asked.size > 0 || isBrief ? undefined : setTimeout(() => void tell(), progressDelayMs);
     try {
-      if (!showing) await tell();
-      const roots = await workspaceFiles.roots();
+      if (asked.size > 0 && !showing) await tell();
       if (!scan.token.isCancellationRequested) scannedRoots = roots;
+      for (const root of isBrief ? roots : []) if (!statuses.has(root)) statuses.set(root, statusBelow(root, [], 'checking'));
       const files = await workspaceFiles.findBelow(roots, () => scan.token.isCancellationRequested);
       for await (const item of workspaceReports(scan, files, previous)) report(item);
+      if (isBrief && scan.ended !== 'cancelled') {
+        statuses.clear();
+        const state = scan.ended === 'complete' ? 'checked' : 'maxFiles';
+        for (const root of roots) statuses.set(root, statusBelow(root, [...results.values()], state));
+      }
     } finally {
       clearTimeout(showing);
       cancelling.dispose();
@@ -220,28 +264,37 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
 
   return {
     invalidate: touched,
-    async closedUnchanged(uri) {
-      const roots = await workspaceFiles.roots();
-      // The scope `open` depends on which documents are open.
-      if (roots.length !== scannedRoots.length || roots.some((root) => !scannedRoots.includes(root))) return touched();
-      const file = normalizedPathOf(URI.parse(uri));
-      if (results.has(file)) unconfirmed.add(file);
+    yieldTo(work) {
+      holds.add(work);
+      return work.finally(() => holds.delete(work) && wake());
+    },
+    pause(ms) {
+      const timer = setTimeout(() => pauses.delete(timer) && wake(), ms);
+      pauses.add(timer);
+    },
+    followRoots,
+    async closed(uri) {
+      await followRoots();
+      reports.forget(uri);
+      if (!uri.startsWith('untitled:')) unconfirmed.add(uri);
       wake();
     },
-    diagnosticsOf: (uri) => (scanned === generation ? (results.get(normalizedPathOf(URI.parse(uri)))?.diagnostics ?? []) : []),
+    setTab(uri, hasTab) {
+      const document = files.document(normalizedPathOf(URI.parse(uri)));
+      if (document) hidden[hasTab ? 'delete' : 'add'](document);
+    },
+    statusOf: (root) => statuses.get(root),
+    diagnosticsOf: (uri) => (scanned === generation ? (resultOf(uri)?.whileClosed ?? []) : []),
     async pull({ previousResultIds }, token, progress) {
       // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
       // - the token is already cancelled, because its listeners would never fire;
-      // - the client has no results yet, unless the user cancelled the scan.
-      const isKnown = () => scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
+      // - the client has no results yet, unless there are none or the user cancelled the scan.
+      const isKnown = () => scanned === generation && (previousResultIds.length > 0 || results.size === 0 || givenUp === generation);
       const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
       while (isKnown() && !stopped && !token.isCancellationRequested) {
         const lost = lostReports(previous);
         if (lost.length > 0) return { items: lost };
-        await new Promise<void>((resume) => {
-          waiting.add(resume);
-          token.onCancellationRequested(() => resume());
-        });
+        await nextWake(token);
       }
       if (stopped) return { items: [] };
       const items: WorkspaceDocumentDiagnosticReport[] = [];
@@ -270,8 +323,17 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     },
     stop() {
       stopped = true;
-      for (const resume of waiting) resume();
+      for (const timer of pauses) clearTimeout(timer);
+      running?.cancel();
+      wake();
       for (const { answer } of asked) answer({ files: 0, findings: 0, ended: 'cancelled' });
     },
   };
+}
+
+function statusBelow(root: string, all: readonly ScannedFile[], state: ProjectStatus['state']): ProjectStatus {
+  const own = all.filter(({ file }) => pathWithin(root, file) !== undefined);
+  const listed = own.flatMap(({ whileClosed }) => whileClosed);
+  const errors = listed.filter(({ severity }) => severity === DiagnosticSeverity.Error).length;
+  return { state, files: own.length, errors, warnings: listed.length - errors, unfinished: own.filter((file) => file.isUnfinished).length };
 }

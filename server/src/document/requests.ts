@@ -35,6 +35,7 @@ import {
   type FileStatus,
   type FixArguments,
   fixCommand,
+  type ProjectStatus,
   reproduceCommand,
   simulateCommand,
 } from '../../../core/workspace/protocol';
@@ -47,7 +48,7 @@ import { errorStackOrMessage } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, quickActions } from './actions';
 import { declareCluster, disableForProject } from './configuration-actions';
-import { hideBaseline } from './hide-baseline';
+import { hideBaseline, type ShownFile } from './hide-baseline';
 import { type FindingEdits, findingText, type Link, lessonText, ruleText } from './hover';
 import type { LintService, LintText } from './linting';
 import * as convert from './to-protocol';
@@ -59,8 +60,9 @@ export interface DocumentHandlers {
    * `quick` expands wrappers only for the rules that had a finding last time.
    */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
-  /** Like a complete `diagnose`, for a file that is not open. */
-  diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
+  /** Lints a file for a scan of the workspace, after its project has loaded. Undefined if the file is not linted. */
+  lintInPass(uri: string, text: string, pass: CachedPass | undefined): Promise<ShownFile | undefined>;
+  toDiagnostics(uri: string, linted: LintedFile): readonly Diagnostic[];
   codeActions(params: CodeActionParams & BaselineParams, token: CancellationToken, isRetry?: boolean): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
@@ -77,6 +79,7 @@ export interface DocumentHandlerOptions {
   readonly pages: string | undefined;
   /** Called with a file that has changed without an event. */
   onOutdated(uri: string): void;
+  projectStatusOf(root: string): ProjectStatus | undefined;
   log(message: string): void;
 }
 
@@ -89,6 +92,7 @@ export function createDocumentHandlers({
   support,
   pages,
   onOutdated,
+  projectStatusOf,
   log,
 }: DocumentHandlerOptions): DocumentHandlers {
   const { documentSettingsOf: standingOf } = linting;
@@ -195,10 +199,8 @@ export function createDocumentHandlers({
       return toDiagnostics(uri, linted);
     },
 
-    async diagnoseClosed(uri, text, pass) {
-      const lintText = await linterAt(uri, true, false, pass);
-      return lintText ? toDiagnostics(uri, lintText(text)) : [];
-    },
+    lintInPass: async (uri, text, pass) => (await linterAt(uri, true, false, pass))?.(text),
+    toDiagnostics,
 
     async codeActions(params, token, isRetry) {
       const { range, context, includeBaseline } = params;
@@ -288,7 +290,9 @@ export function createDocumentHandlers({
       const isPending = document && !why && (version === undefined || (version !== document.version && editor.run !== 'onSave'));
       const problem =
         document && !why && !isPending && isLintableDocument(document) ? linting.problemOf(settings, document.getText()) : undefined;
+      const project = root === undefined ? undefined : projectStatusOf(root);
       return {
+        ...(project && { project }),
         ...(problem && { problem }),
         ...(why && { notLinted: why }),
         ...(configuration && { configuration: uriOf(configuration.file).toString(), configurationErrors: configuration.errors.length }),

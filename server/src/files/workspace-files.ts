@@ -2,8 +2,11 @@
 import type { TextDocuments } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
+import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
+import { innermostFolderOf } from '../../../core/workspace/ancestor-lookup';
 import { folderOf } from '../../../core/workspace/places';
 import type { Workspace } from '../../../core/workspace/workspace';
+import type { LintService } from '../document/linting';
 import type { Settings, SettingsSource } from '../protocol/settings';
 import { normalizedPathOf, uriOf } from '../protocol/uris';
 
@@ -14,10 +17,12 @@ export interface FoundFiles {
 }
 
 export interface WorkspaceFiles {
+  /** The setting `project` counts as `off` in a virtual workspace, where each file would be a download. */
+  scopeFor(settings: Settings): Settings['workspaceDiagnostics'];
   scope(): Promise<Settings['workspaceDiagnostics']>;
   /** Sets the scope to `all` for the rest of the session, overriding the settings. */
   askForAll(): void;
-  /** The folders in `scope()`: all open folders, the projects with an open file, or none. */
+  /** The folders in `scope()`: all open folders, the projects in which a file is or was open, or none. */
   roots(): Promise<readonly string[]>;
   /** Finds the distinct Elixir files and deployment manifests below these folders, up to `netsplit.maxFiles`. */
   findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles>;
@@ -27,13 +32,35 @@ interface Options {
   readonly documents: TextDocuments<TextDocument>;
   readonly workspace: Workspace;
   readonly settings: SettingsSource;
+  readonly documentSettingsOf: LintService['documentSettingsOf'];
+  readonly hasDisk: boolean;
   folders(): readonly string[];
   log(message: string): void;
 }
 
-export function createWorkspaceFiles({ documents, workspace, settings, folders, log }: Options): WorkspaceFiles {
+const isVirtual = (place: string): boolean => place.includes('://');
+
+export function createWorkspaceFiles(options: Options): WorkspaceFiles {
+  const { documents, workspace, settings, documentSettingsOf, hasDisk, folders, log } = options;
   let everything = false;
-  const scope = async () => (everything ? 'all' : (await settings.of()).workspaceDiagnostics);
+  /** The URIs of all documents that have been open. A project stays listed after its last tab has closed. */
+  const visited = new Set<string>();
+  documents.onDidOpen(({ document }) => visited.add(document.uri));
+
+  const scopeFor: WorkspaceFiles['scopeFor'] = ({ workspaceDiagnostics: wanted }) => {
+    const isLocal = hasDisk && (folders().length === 0 || !folders().every(isVirtual));
+    return wanted === 'project' && !isLocal ? 'off' : wanted;
+  };
+  const scope = async () => (everything ? 'all' : scopeFor(await settings.of()));
+
+  async function visitedRootOf(uri: string): Promise<string | undefined> {
+    const file = normalizedPathOf(URI.parse(uri));
+    // Nothing watches a project outside the open folders, so it is listed only while its file is open.
+    const isOutside = innermostFolderOf(folders(), file) === undefined;
+    if (isVirtual(file) || (isOutside && (!documents.get(uri) || isFetchedOrBuilt(file)))) return undefined;
+    const standing = await documentSettingsOf(uri);
+    return standing.notLinted === 'foreign' || standing.notLinted === 'off' ? undefined : standing.settings.root;
+  }
 
   async function findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles> {
     const { maxFiles: limit } = await settings.of();
@@ -50,6 +77,7 @@ export function createWorkspaceFiles({ documents, workspace, settings, folders, 
 
   return {
     scope,
+    scopeFor,
     askForAll() {
       everything = true;
     },
@@ -60,6 +88,10 @@ export function createWorkspaceFiles({ documents, workspace, settings, folders, 
       for (const document of wanted === 'open' ? documents.all() : []) {
         const file = normalizedPathOf(URI.parse(document.uri));
         const root = await workspace.projects.rootOf(folderOf(file) ?? file);
+        if (root !== undefined) roots.add(root);
+      }
+      for (const uri of wanted === 'project' ? visited : []) {
+        const root = await visitedRootOf(uri);
         if (root !== undefined) roots.add(root);
       }
       return [...roots];

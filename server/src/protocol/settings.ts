@@ -2,6 +2,8 @@
 import type { Connection } from 'vscode-languageserver';
 import type { Level, Profile } from '../../../core/lint/configuration';
 
+const scopes = ['off', 'project', 'open', 'all'] as const;
+
 export interface Settings {
   readonly enable: boolean;
   /** When a document is linted: with every change, or when it is opened and saved. */
@@ -15,8 +17,11 @@ export interface Settings {
   readonly rules: ReadonlyMap<string, Level>;
   /** Shows the findings that the baseline of `.netsplit.json` would hide. */
   readonly showBaseline: boolean;
-  /** Which closed files to lint: none (`off`), those in projects with an open file (`open`), or all. */
-  readonly workspaceDiagnostics: 'off' | 'open' | 'all';
+  /**
+   * Which closed files to lint: none (`off`), those in projects with an open file (`open`), or all.
+   * `project` covers the projects in which a file was opened, and lists only errors and warnings.
+   */
+  readonly workspaceDiagnostics: (typeof scopes)[number];
   /** Projects with more files get no project-wide analysis. Also limits how many files are linted in the background. */
   readonly maxFiles: number;
 }
@@ -27,7 +32,7 @@ const defaults: Settings = {
   profile: 'default',
   rules: new Map(),
   showBaseline: false,
-  workspaceDiagnostics: 'off',
+  workspaceDiagnostics: 'project',
   maxFiles: 20_000,
 };
 
@@ -47,8 +52,7 @@ export function parseSettings(section: unknown): Settings {
       ),
     ),
     showBaseline: showBaseline === true,
-    workspaceDiagnostics:
-      workspaceDiagnostics === 'open' || workspaceDiagnostics === 'all' ? workspaceDiagnostics : defaults.workspaceDiagnostics,
+    workspaceDiagnostics: scopes.find((scope) => scope === workspaceDiagnostics) ?? defaults.workspaceDiagnostics,
     maxFiles: typeof maxFiles === 'number' && maxFiles >= 0 ? maxFiles : defaults.maxFiles,
   };
 }

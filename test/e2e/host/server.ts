@@ -158,7 +158,8 @@ function installation(): Installation {
 function environment(scratch: string): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(([name]) => !/^(?:ELECTRON|VSCODE)_/.test(name));
   // An empty extension gallery prevents network requests. XDG_RUNTIME_DIR puts sockets in the scratch folder.
-  return { ...Object.fromEntries(own), EXTENSIONS_GALLERY: '{}', XDG_RUNTIME_DIR: scratch };
+  // XDG_CACHE_HOME keeps the language server's results out of the user's cache.
+  return { ...Object.fromEntries(own), EXTENSIONS_GALLERY: '{}', XDG_RUNTIME_DIR: scratch, XDG_CACHE_HOME: path.resolve('out/test/cache') };
 }
 
 /** Returns the port, or the socket's path. */

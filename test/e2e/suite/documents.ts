@@ -18,11 +18,15 @@ suite('Documents', () => {
     await untilFindings(document.uri, [`2 ${quorum}`]);
   });
 
-  test('a file outside the workspace gets findings', async () => {
+  test('a file outside the workspace gets findings, until its tab closes', async () => {
     const outside = mkdtempSync(path.join(tmpdir(), 'netsplit-outside-'));
     try {
       const { document } = await open(path.join(outside, 'votes.ex'), votes);
       await untilFindings(document.uri, votesFindings);
+      // Like another extension, this keeps the document open without a tab.
+      await workspace.openTextDocument(document.uri);
+      await closeAll();
+      await untilFindings(document.uri, []);
     } finally {
       rmSync(outside, { recursive: true });
     }

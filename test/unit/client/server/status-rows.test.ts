@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { configurationRow, findingsRow, incompleteOrSlowRow, slowLintMs } from '../../../../client/src/server/status-rows';
+import { configurationRow, findingsRow, incompleteOrSlowRow, projectRow, slowLintMs } from '../../../../client/src/server/status-rows';
 
 const none = { error: 0, warning: 0, info: 0, hint: 0 };
 const name = (uri: string) => uri.replace('file:///shop/', '');
@@ -52,4 +52,16 @@ test('the limit status row appears only for a slow file, an oversized project or
     ['linting this file takes 2.3 s', 'warning'],
   );
   assert.equal(incompleteOrSlowRow({ took: 2345, projectTooLarge: true })?.command?.arguments?.[0], 'netsplit.maxFiles');
+});
+
+test('the project row has the count only after a whole scan, and otherwise says what cut it short', () => {
+  const project = { state: 'checked', files: 40, errors: 1, warnings: 21, unfinished: 0 } as const;
+  const texts = (status: Parameters<typeof projectRow>[0]) => [projectRow(status)?.text, projectRow(status)?.detail];
+  const partial = 'Netsplit: project not fully checked';
+  assert.equal(projectRow({}), undefined);
+  assert.deepEqual(texts({ project }), ['Netsplit: project checked', '1 error, 21 warnings in 40 files']);
+  assert.deepEqual(texts({ project: { ...project, state: 'checking' } }), ['Netsplit is checking the project', undefined]);
+  assert.deepEqual(texts({ project: { ...project, state: 'maxFiles' } }), [partial, 'more files than netsplit.maxFiles']);
+  assert.deepEqual(texts({ project, projectTooLarge: true }), [partial, 'more files than netsplit.maxFiles']);
+  assert.deepEqual(texts({ project: { ...project, unfinished: 2 } }), [partial, 'a rule did not finish in 2 files']);
 });

@@ -1,0 +1,73 @@
+/** One pass over the files of the workspace: lints each, and decides what it shows while it is open and while it is closed. */
+import { type CancellationToken, type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver';
+import { URI } from 'vscode-uri';
+import { textOf } from '../../../core/workspace/files';
+import type { CachedPass } from '../../../host/cache/passes';
+import type { ShownFile } from '../document/hide-baseline';
+import type { DocumentHandlers } from '../document/requests';
+import type { OverlayFileSystem } from '../files/open-files';
+import { errorStackOrMessage } from '../protocol/logged-failures';
+import { normalizedPathOf } from '../protocol/uris';
+import { hasSharedFault, mergeSharedFaults } from './shared-faults';
+
+export interface ScanOptions extends Pick<DocumentHandlers, 'lintInPass' | 'toDiagnostics'> {
+  readonly files: OverlayFileSystem;
+  log(message: string): void;
+}
+
+export interface ScanControl {
+  readonly token: CancellationToken;
+  /** Resolves when the token is cancelled. */
+  readonly cancelled: Promise<undefined>;
+  readonly pass: CachedPass | undefined;
+  /** Whether a closed file lists only the errors and warnings of `netsplit check`. */
+  readonly isBrief: boolean;
+  /** Resolves when the next file may be linted. */
+  nextTurn(): Promise<void>;
+}
+
+export interface ScannedFile {
+  /** The normalised path. */
+  readonly file: string;
+  readonly uri: string;
+  /** The version of the open document that was linted. */
+  readonly version: number | null;
+  readonly whileOpen: readonly Diagnostic[];
+  readonly whileClosed: readonly Diagnostic[];
+  /** Whether a rule failed or did not finish, so that findings may be missing. */
+  readonly isUnfinished: boolean;
+}
+
+const isErrorOrWarning = ({ severity }: Diagnostic): boolean =>
+  severity === DiagnosticSeverity.Error || severity === DiagnosticSeverity.Warning;
+
+export async function* scanFiles(uris: Iterable<string>, scan: ScanControl, options: ScanOptions): AsyncGenerator<ScannedFile> {
+  const { files, lintInPass, toDiagnostics, log } = options;
+  /** The files with a shared fault wait until all are known. */
+  const sharing = new Map<ShownFile, ScannedFile>();
+  for (const found of uris) {
+    await scan.nextTurn();
+    if (scan.token.isCancellationRequested) return;
+    const file = normalizedPathOf(URI.parse(found));
+    const { uri = found, version = null } = files.document(file) ?? {};
+    const text = await textOf(files, file);
+    let hasFailed = false;
+    // A failed pull is repeated at once, so one bad file must not fail the scan.
+    const linting = (text === undefined ? Promise.resolve(undefined) : lintInPass(uri, text, scan.pass)).catch((error: unknown) => {
+      log(`${uri} could not be linted: ${errorStackOrMessage(error)}`);
+      hasFailed = true;
+      return undefined;
+    });
+    // The first load of a large project is slow, so stop waiting for it on cancellation.
+    const linted = await Promise.race([linting, scan.cancelled]);
+    if (scan.token.isCancellationRequested) return;
+    const whileOpen = linted ? toDiagnostics(uri, linted) : [];
+    const whileClosed = scan.isBrief ? whileOpen.filter(isErrorOrWarning) : whileOpen;
+    const scanned = { file, uri, version, whileOpen, whileClosed, isUnfinished: hasFailed || !!linted?.result.failures.length };
+    if (scan.isBrief && linted && hasSharedFault(linted)) sharing.set(linted, scanned);
+    else yield scanned;
+  }
+  const merged = mergeSharedFaults([...sharing.keys()]);
+  for (const [linted, scanned] of sharing)
+    yield { ...scanned, whileClosed: toDiagnostics(scanned.uri, merged.get(linted) ?? linted).filter(isErrorOrWarning) };
+}
