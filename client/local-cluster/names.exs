@@ -10,6 +10,8 @@ defmodule Netsplit.LocalNode.Names do
   @agree_ms 15_000
   # A process that traps exits ends some time after it has lost its name.
   @exit_ms 3_000
+  # Horde may end the winner too, in one of its next rounds.
+  @quiet_ms 1_000
 
   # Each node of a new Phoenix project starts this development mailbox.
   @mailbox {:global, Swoosh.Adapters.Local.Storage.Memory}
@@ -48,9 +50,8 @@ defmodule Netsplit.LocalNode.Names do
   def settle(twice, nodes) do
     keys = Enum.map(twice, &elem(&1, 0))
     agree? = fn -> match?([_], Enum.uniq(ask(nodes, __MODULE__, :holders, [keys]))) end
-    single? = fn %{copies: copies} -> Enum.count(copies, &(elem(&1, 1) == :runs)) < 2 end
     await(agree?, now() + @agree_ms)
-    await(fn -> Enum.all?(outcomes(twice, nodes), single?) and agree?.() end, now() + @exit_ms)
+    await(fn -> quiet?(twice, nodes) and agree?.() end, now() + @exit_ms)
     outcomes(twice, nodes)
   end
 
@@ -64,6 +65,14 @@ defmodule Netsplit.LocalNode.Names do
     for pid <- pids, node(pid) == node() do
       {pid, if(Process.alive?(pid), do: :runs, else: :ended)}
     end
+  end
+
+  # Whether no name has two running copies, and no further copy ends for a moment.
+  defp quiet?(twice, nodes) do
+    before = outcomes(twice, nodes)
+    Process.sleep(@quiet_ms)
+    single? = fn %{copies: copies} -> Enum.count(copies, &(elem(&1, 1) == :runs)) < 2 end
+    Enum.all?(before, single?) and outcomes(twice, nodes) == before
   end
 
   defp outcomes(twice, nodes) do

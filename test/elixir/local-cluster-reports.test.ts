@@ -74,8 +74,10 @@ test('a heal names what ran on both sides, and a fourth node must be hidden', as
     assert.deepEqual(report.sources, []);
   });
 
-  await t.test('it waits for copies that take a moment to end', async () => {
-    const { text } = await healAfter(register(':slow', 'receive do: (_ -> Process.sleep(500))', 'notify_all_name'));
+  await t.test('it waits for a last copy that ends a moment after the other', async () => {
+    const { text } = await healAfter(
+      register(':slow', 'receive do: (_ -> if node() == :"a@127.0.0.1", do: Process.sleep(300))', 'notify_all_name'),
+    );
     assert.match(text, /^:slow .* The copies on a@127\.0\.0\.1 and b@127\.0\.0\.1 ended, with their state\. Compared/);
   });
 
