@@ -109,6 +109,9 @@ function learnFrom(learned: TimelineBaseline, event: DrillEvent): void {
     if (!state.hasScriptBegun) for (const key of learned.sharedViews) learned.sharedWithoutScript.add(key);
     if (state.judgedAt.length === 0) for (const key of learned.sharedViews) learned.sharedAtBoot.add(key);
   }
+  // Only nodes that were joined report this. A script can cut them before any look has seen them joined.
+  if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent')
+    for (const view of state.lastLooks.get(event.node)?.views ?? []) if (view.kind === 'mnesia') learned.sharedViews.add(viewKey(view));
   if (state.fault) return;
   if (event.type === 'report' && event.report.kind === 'crash') learned.crashes.push(event.report);
   if (event.type === 'report' && event.report.kind === 'child-exit') learned.exits.push(event.report);

@@ -213,6 +213,9 @@ test('a Mnesia that a script joins is not split before the script of a later run
   assert.equal(isSplit(joining, [apart]), false);
   assert.equal(isSplit(joining, [...joining, apart]), true);
   assert.equal(isSplit([joined, begin], [apart]), true, 'the application joins it');
+  const inconsistent: DrillEvent = { at, type: 'report', node: 'a', report: { kind: 'mnesia-inconsistent' } };
+  assert.equal(isSplit([], [apart, begin, apart]), false, 'nothing joins it');
+  assert.equal(isSplit([], [apart, begin, inconsistent, apart]), true, 'no look saw it joined');
 });
 
 test('only a fault before the end of a script is the script’s', () => {
