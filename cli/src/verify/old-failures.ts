@@ -1,6 +1,6 @@
 /** What the race and drill files showed at the old commit, so that the reader can see whether that is the bug. */
 import type { Place } from '../../../lab/history/place';
-import type { VersionResults } from '../../../lab/verify/result';
+import type { Failure, VersionResults } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { oneLine } from '../terminal/text';
 
@@ -20,10 +20,15 @@ export function oldFailuresOf({ checks }: VersionResults, shown: PathFormatter):
     .flatMap(({ name, failures }) =>
       failures.map((failure) => {
         const { message, place } = failure;
-        const details = ('scenario' in failure ? failure.details : failure.differences).slice(0, maxDetails);
-        return { name, message, details, path: shown(place.path), line: place.line };
+        return { name, message, details: detailsOf(failure).slice(0, maxDetails), path: shown(place.path), line: place.line };
       }),
     );
+}
+
+/** A script's call that raised has no details, and the message may cut its error short. Its step has more of it. */
+function detailsOf(failure: Failure): readonly string[] {
+  if (!('scenario' in failure)) return failure.differences;
+  return failure.details.length > 0 ? failure.details : failure.steps.slice(-1).map(({ text }) => text);
 }
 
 export const describeOldFailure = ({ name, message, details, path, line }: OldFailure, ref: string): string =>

@@ -138,6 +138,20 @@ test('the terminal, the manual, the assistant and the editor show the rate and t
   assert.deepEqual(page.reasons[1], { message: 'At HEAD: cart: No. (a.drill.exs:7) left: 1' });
 });
 
+test('a failure without details shows its last step', () => {
+  const raised = {
+    ...failureIn([1]),
+    details: [],
+    steps: [
+      { at: 1, text: 'a boots' },
+      { at: 2, text: 'Cart.add() fails: (exit) noproc' },
+    ],
+  };
+  assert.deepEqual(oldFailuresOf({ checks: [drill(1, 1, { failures: [raised as Failure] })] }, String)[0]?.details, [
+    raised.steps[1]?.text,
+  ]);
+});
+
 test('a script with faults reproduces a bug only in the runs that reach its first fault', () => {
   const reaching = (...faultedRepetitions: readonly number[]) => ({ faultedRepetitions });
   const now = drill(0, 3, reaching(1, 2, 3));
