@@ -9,14 +9,20 @@ import {
   window,
   workspace,
 } from 'vscode';
-import { type FileChange, type FileState, isSameText, namesOf } from './changes';
+import { type FileChange, type FileState, isSameText, namesOf, readFileStates } from './changes';
 
 export async function saveChanges(files: readonly FileState[]): Promise<void> {
-  await saveUnformatted(
-    files.flatMap(({ document }) => document ?? []),
-    window.activeTextEditor,
-  );
-  const unsaved = files.filter(({ document }) => document?.isDirty);
+  let unsaved = files;
+  // An automatic save can cancel ours, and still be running when ours returns. A second save waits for it.
+  for (let attempt = 0; attempt < 2 && unsaved.length > 0; attempt++) {
+    await saveUnformatted(
+      unsaved.flatMap(({ document }) => document ?? []),
+      window.activeTextEditor,
+    );
+    // `isDirty` lags behind an automatic save, so the disk decides.
+    const dirty = await readFileStates(unsaved.filter(({ document }) => document?.isDirty));
+    unsaved = dirty.filter(({ document, onDisk }) => !isSameText(document?.getText(), onDisk));
+  }
   if (unsaved.length > 0) throw new Error(`Applied the changes, but could not save ${namesOf(unsaved)}.`);
 }
 

@@ -10,30 +10,33 @@ const texts = () => editedFiles.map((name) => readFileSync(path.join(folder, nam
 const design = () => workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
 const message = (text: string) => workbench.messages().filter({ hasText: text });
 
-const step = story('generated-code', {
-  settings: { 'files.autoSave': 'off' },
-  viewport: { width: 1280, height: 800 },
-  prepare() {
-    rmSync(path.join(folder, 'mix.lock'), { force: true });
-    writeFileSync(
-      path.join(folder, 'mix.exs'),
-      'defmodule Inventory.MixProject do\n  use Mix.Project\n  def project, do: [app: :inventory, deps: deps()]\n  def application, do: [mod: {Inventory.Application, []}]\n\n  defp deps do\n    []\n  end\nend\n',
-    );
-  },
-});
+function prepare(): void {
+  rmSync(path.join(folder, 'mix.lock'), { force: true });
+  writeFileSync(
+    path.join(folder, 'mix.exs'),
+    'defmodule Inventory.MixProject do\n  use Mix.Project\n  def project, do: [app: :inventory, deps: deps()]\n  def application, do: [mod: {Inventory.Application, []}]\n\n  defp deps do\n    []\n  end\nend\n',
+  );
+}
+
+const viewport = { width: 1280, height: 800 };
+const step = story('generated-code', { settings: { 'files.autoSave': 'off' }, viewport, prepare });
+
+async function chooseRaft(): Promise<void> {
+  await workbench.open('quorum.ex');
+  await workbench.status.waitFor();
+  await workbench.run('Netsplit: CAP Design Wizard');
+  await chooseKind('Stock, seats, quotas');
+  await design().getByRole('button', { name: 'from DNSPoll' }).click();
+  await design().getByRole('group', { name: 'Do nodes keep their names' }).getByRole('button', { name: 'Yes' }).click();
+  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+}
 
 async function createFiles(): Promise<void> {
   await design().getByRole('button', { name: 'Create the files' }).click();
 }
 
 step('nothing is applied if a file changed after the preview opened', async () => {
-  await workbench.open('quorum.ex');
-  await workbench.status.waitFor();
-  await workbench.run('Netsplit: CAP Design Wizard');
-  await chooseKind('Stock, seats, quotas');
-  await design().getByRole('button', { name: 'Inferred from DNSPoll' }).click();
-  await design().getByRole('group', { name: 'Do nodes keep their names' }).getByRole('button', { name: 'Yes' }).click();
-  await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  await chooseRaft();
   const before = texts();
   await createFiles();
   await workbench.previewTab.waitFor();
@@ -79,4 +82,24 @@ step('Show Next Steps opens a page, and the saved decision describes the project
     await waitForFileText('project-learnings.md', 'netsplit:end'),
     /Before this decision, .*listed no clustering or replication library/,
   );
+});
+
+// Without a delay, the automatic save competes with that of *Apply*.
+const withAutoSave = story('auto-save', {
+  settings: { 'files.autoSave': 'afterDelay', 'files.autoSaveDelay': 1 },
+  viewport,
+  newWindow: true,
+  prepare,
+});
+
+withAutoSave('Apply says that it has saved the files, and offers the local cluster', async () => {
+  await chooseRaft();
+  await createFiles();
+  await previewButton('Apply').click();
+  await message('Saved ').or(message('could not save')).waitFor();
+  assert.equal(await message('could not save').count(), 0);
+  await message('Saved ').getByRole('button', { name: 'Start a Local Cluster' }).waitFor();
+  const [mix = '', application = ''] = texts();
+  assert.match(mix, /\{:ra, /);
+  assert.match(application, /Inventory\.Inventory\.Raft/);
 });
