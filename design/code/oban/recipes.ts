@@ -20,10 +20,10 @@ config :my_app, Oban, testing: :manual
 const schedules: NonNullable<Recipe['schedules']> = [
   ['"0 3 * * *"', 'A new cron entry runs `MyApp.Thing` every night at 03:00 UTC (`0 3 * * *`), with the id `"nightly"`.'],
   [
-    'Oban.Plugins.Lifeline',
+    'rescue_after: :timer.minutes(30)',
     'Lifeline applies to all your Oban jobs: one that runs for more than 30 minutes is started again. Raise `rescue_after` if you have such jobs.',
   ],
-  ['Oban.Plugins.Pruner', 'Oban’s Pruner is new: it deletes finished and discarded jobs after seven days.'],
+  ['max_age: 7 * 86_400', 'Oban’s Pruner is new: it deletes finished and discarded jobs after seven days.'],
 ];
 
 function obanRecipe(template: string, what: string, config: string): Recipe {

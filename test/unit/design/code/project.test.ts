@@ -175,7 +175,7 @@ config(:shop, Oban,
 `;
   const { text, notes } = await generate({ ...withOban(''), 'config/runtime.exs': runtime }, 'oban', 'job');
   assert.equal(text('config/runtime.exs'), runtime.replace(' # mail]', ', # mail]\n    {"0 3 * * *", Shop.Mail, args: %{id: "nightly"}}'));
-  assert.match(notes, /Add `default: 10` to `queues:` of Oban in config\/runtime\.exs/);
+  assert.match(notes, /Make sure that it has the queue `default: 10`, or the job never runs\.$/m);
 });
 
 test('Oban started with inline options under another supervisor gets a note and no config changes', async () => {
@@ -242,7 +242,7 @@ test('a `use Oban` module is called and its config extended, unless that would o
   };
   const kept = await generate(own, 'oban', 'job');
   assert.equal(kept.text('config/config.exs'), own['config/config.exs']);
-  assert.match(kept.notes, /`Shop\.Queue` is started with options .* the queue `default: 10`/);
+  assert.match(kept.notes, /options of `Shop\.Queue` .* the queue `default: 10`/);
 });
 
 test('generated code passes a custom Oban instance name, or adds a note if the name is computed', async () => {

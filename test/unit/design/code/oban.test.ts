@@ -1,0 +1,122 @@
+/** Tests the edits and steps for a project that already has Oban. A plugin that is added twice stops its boot. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { codeForOption } from '../../../../design/code/code';
+import { factsOf } from '../../../support/snippet-needs';
+
+type Files = Readonly<Record<string, string>>;
+
+const entry = '{"0 3 * * *", Shop.Mail, args: %{id: "nightly"}}';
+const config = (options: string) => `import Config\n\nconfig :shop, Oban, ${options}\n`;
+const lock = (version: string): Files => ({ 'mix.lock': `%{"oban": {:hex, :oban, "${version}", "a"}}` });
+
+function project(files: Files, child = '{Oban, Application.fetch_env!(:shop, Oban)}', requirement = '~> 2.18'): Files {
+  const dependencies = `{:ecto_sql, "~> 3.13"}, {:postgrex, ">= 0.0.0"}, {:jason, "~> 1.4"}, {:oban, "${requirement}"}`;
+  return {
+    'mix.exs': `defmodule Shop.MixProject do
+  use Mix.Project
+  def project, do: [app: :shop, deps: [${dependencies}]]
+  def application, do: [mod: {Shop.Application, []}]
+end
+`,
+    'lib/shop/application.ex': `defmodule Shop.Application do
+  def start(_type, _args) do
+    children = [Shop.Repo, ${child}]
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end
+`,
+    'lib/shop/repo.ex': 'defmodule Shop.Repo do\n  use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres\nend\n',
+    'config/config.exs': config('repo: Shop.Repo, queues: [default: 5]'),
+    ...files,
+  };
+}
+
+async function generate(files: Files) {
+  const code = codeForOption('oban', 'job', 'mail', await factsOf(files, 0));
+  const edits = code.files.filter(({ path }) => path.startsWith('config/'));
+  return {
+    edited: Object.fromEntries(edits.map(({ path, text }) => [path, text])),
+    after: { ...files, ...Object.fromEntries(code.files.map(({ path, text }) => [path, text])) },
+    notes: code.notes.map(({ text }) => text).join('\n'),
+  };
+}
+
+test('where a list of plugins cannot be read, none is added, and a step without a time says what Oban must have', async () => {
+  const runtime = (options: string) => ({ 'config/runtime.exs': config(options) });
+  for (const version of ['2.23.1', '2.24.3'])
+    for (const files of [
+      project(runtime('Keyword.merge([repo: Shop.Repo], role_options)')),
+      project(runtime('[repo: Shop.Repo] ++ role_options')),
+      project(runtime('plugins: plugins')),
+      project(runtime('plugins: [Oban.Plugins.Pruner] ++ more')),
+      project(runtime('plugins: [Oban.Plugins.Pruner | more]')),
+      project(runtime('plugins: [Oban.Plugins.Pruner, schedule]')),
+      project(runtime('plugins: [Shop.Jobs.schedule()]')),
+      project({ 'config/prod.exs': 'import Config\nimport_config "jobs.exs"\n' }),
+      project({}, '{Oban, Core.with_plugins(Application.fetch_env!(:shop, Oban))}'),
+      project({}, '{Oban, Keyword.put(Application.fetch_env!(:shop, Oban), :plugins, plugins)}'),
+    ]) {
+      const { edited, notes } = await generate({ ...files, ...lock(version) });
+      assert.deepEqual(edited, {}, JSON.stringify(files));
+      assert.match(notes, /Make sure that it has Lifeline, .* in its crontab, .* Add only what is missing/, JSON.stringify(files));
+      assert.doesNotMatch(notes, /minutes|Oban\.Plugins/);
+    }
+});
+
+test('a list that is written out is extended, also beside the usual import and a plugin of the project', async () => {
+  const own = config('repo: Shop.Repo, queues: [default: 5], plugins: [Shop.Audit, {Oban.Plugins.Pruner, max_age: age}]');
+  const { edited, notes } = await generate(project({ 'config/config.exs': `${own}import_config "#{config_env()}.exs"\n` }));
+  assert.match(edited['config/config.exs'] ?? '', /max_age: age\},\s+\{Oban\.Plugins\.Lifeline, .*\s+\{Oban\.Plugins\.Cron, /);
+  assert.doesNotMatch(notes, /Make sure that it has/);
+});
+
+test('a `false` is never changed or overridden, and a step says what it costs', async () => {
+  for (const version of ['2.23.1', '2.24.3'])
+    for (const [option, cost] of [
+      ['plugins', /stays `executing` and the job is never scheduled/],
+      ['lifeline', /a dead node’s job stays `executing`\./],
+    ] as const) {
+      const files = { 'config/config.exs': config(`repo: Shop.Repo, queues: [default: 5], ${option}: false`), ...lock(version) };
+      const { after, notes } = await generate(project(files));
+      assert.ok(after['config/config.exs']?.includes(`${option}: false`));
+      assert.doesNotMatch(after['config/config.exs'] ?? '', /rescue_after/);
+      assert.match(notes, new RegExp(`config/config\\.exs has \`${option}: false\`.*${cost.source}`));
+      assert.doesNotMatch(notes, /minutes/);
+    }
+  const { edited } = await generate(project({ 'config/dev.exs': config('plugins: false') }));
+  assert.deepEqual(Object.keys(edited), ['config/config.exs']);
+  assert.match(edited['config/config.exs'] ?? '', /Lifeline[\s\S]*Cron/);
+});
+
+test('the keys of Oban 2.24 are written only if the project is known to have it', async () => {
+  const keys = `lifeline: [rescue_after: :timer.minutes(30)],\n`;
+  const unused = { 'config/config.exs': 'import Config\n' };
+  for (const [files, hasKeys] of [
+    [project(lock('2.24.0')), true],
+    [project({}, undefined, '~> 2.24'), true],
+    [project({ ...unused, ...lock('2.24.3') }, 'Shop.Web'), true],
+    [project({}), false],
+    [project(lock('2.23.1')), false],
+    [project(unused, 'Shop.Web'), false],
+  ] as const) {
+    const { after, notes } = await generate(files);
+    const text = after['config/config.exs'] ?? '';
+    const found = [text.includes(keys), text.includes(`\n  cron: [crontab: [${entry}]]\n`), !text.includes('Oban.Plugins')];
+    assert.deepEqual(found, [hasKeys, hasKeys, hasKeys], text);
+    assert.match(notes, /more than 30 minutes/);
+    assert.deepEqual((await generate(after)).edited, {});
+  }
+});
+
+test('on Oban 2.24, a plugin that the project has, as an entry or a key, gets no second one', async () => {
+  for (const options of [
+    'plugins: [Oban.Plugins.Lifeline, {Oban.Plugins.Cron, crontab: []}]',
+    'lifeline: [rescue_after: {2, :hours}], cron: [crontab: []]',
+  ]) {
+    const { edited, notes } = await generate(project({ 'config/prod.exs': config(options), ...lock('2.24.3') }));
+    assert.deepEqual(Object.keys(edited), ['config/prod.exs']);
+    assert.equal(edited['config/prod.exs']?.replace(/\s/g, ''), config(options.replace('[]', `[${entry}]`)).replace(/\s/g, ''));
+    assert.doesNotMatch(notes, /minutes/);
+  }
+});
