@@ -44,7 +44,7 @@ end
   ],
 ];
 
-type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
+type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'isSupervised' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
 export function install(
@@ -78,7 +78,11 @@ export function install(
   const needs = [...packagesFor(recipe, services, target), ...(added?.needs ?? [])];
   const children = childrenFor([...(added?.children ?? []), ...(recipe.children ?? [])], services);
   const unstarted = children.filter((child) => !starts(child));
+  const noteCount = draft.notes.length;
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths, services, target);
+  // Beside an endpoint, the children go between those that they use and the endpoint, or else get a note.
+  const isSupervised =
+    unstarted.length > 0 && draft.notes.length === noteCount && paths.some((path) => startsServer(draft.read(path) ?? ''));
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
   for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
@@ -92,6 +96,7 @@ export function install(
   return {
     files: draft.files,
     children: unstarted.map(write),
+    ...(isSupervised && { isSupervised }),
     dependencies,
     configuration,
     notes: draft.notes,

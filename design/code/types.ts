@@ -14,6 +14,8 @@ export interface GeneratedCode {
   readonly files: readonly CodeFile[];
   /** Child specs that the supervision tree must start, in this order. */
   readonly children?: readonly string[];
+  /** Set if the edits start the children after those that they use, and before the endpoint. */
+  readonly isSupervised?: true;
   /** Explains why there are no files. */
   readonly none?: string | undefined;
   /** Set if `files` is empty because the load is beyond the code's limit. */

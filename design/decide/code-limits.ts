@@ -206,6 +206,9 @@ function raftLimitsOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers, re
   return { isBounded, lasting: factor * (isBounded ? raftRates.bounded : raftRates.remembered), peak: factor * raftRates.peak };
 }
 
+/** The generated buffer of measurements holds 100,000 rows, and is flushed every five seconds. */
+export const bufferedRowsPerSecond = 20_000;
+
 /** States the load up to which an option's code holds. Those of Raft and the CRDT rest on measurements; the others are estimates. */
 export function limitTextOf({ kind, answers }: UseCase, id: OptionId, option: Option): string | undefined {
   const { most = {}, mostAbove, recipe = kind, connected } = option;
@@ -214,6 +217,8 @@ export function limitTextOf({ kind, answers }: UseCase, id: OptionId, option: Op
   if (raft) return `${amountOf('writesPerSecond', raft.lasting)}, or ${thousandsFormat.format(raft.peak)} in a short peak.${orders}`;
   // A leader's lease takes the same few commands at any load.
   if (id === 'ra') return undefined;
+  if (kind === 'measurements' && id === 'batches')
+    return `About ${thousandsFormat.format(bufferedRowsPerSecond)} rows a second on each node: it buffers 100,000, and refuses more, whatever the database takes.`;
   const amounts = (Object.keys(most) as NumericQuestionId[]).map((question) => {
     const [limit = 0] = most[question] ?? [];
     const [lower = limit] = mostAbove?.[1][question] ?? [];

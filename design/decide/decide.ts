@@ -14,7 +14,7 @@ import { options } from './options/index';
 import { type Answers, amountOf, answersOf, clauseOf, type QuestionId, questionOf, questions, thousandsFormat } from './questions';
 import { minFitScore, optionFor, type RankedOption, rank } from './rank';
 import { relaxations } from './relax';
-import type { CapAnswer, CapChoice, ConsideredOption, Decision, Question, Recommendation, Situation } from './types';
+import type { AnswerValue, CapAnswer, CapChoice, ConsideredOption, Decision, Question, Recommendation, Situation } from './types';
 
 export { optionFor };
 
@@ -84,7 +84,8 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   decisiveQuestions.sort(
     (one, other) => Number(other.id === kind.asksFirst) - Number(one.id === kind.asksFirst) || other.regret - one.regret,
   );
-  const next = decisiveQuestions.find(({ id }) => known[id] === undefined);
+  const decisiveIds = decisiveQuestions.map(({ id }) => id);
+  const next = decisiveQuestions.find(({ id }) => known[id] === undefined && !kind.neverAsks?.includes(id));
   const nothingFits = isGoodFit(first) ? undefined : alternativesFor(use, answers);
   const best = withTableGrowthWarning(bestRecommendationFor(use, first), use, answers);
   const considered = others.map((other) => toConsideredOption(other, use));
@@ -99,12 +100,25 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     assumed: decisiveQuestions.map(({ id, likeliest }) => ({
       question: id,
       text: `${capitalize(assumed[id] === undefined ? (unassumedClauses[id] ?? clauseOf(id, undefined)) : clauseOf(id, assumed[id]))}.`,
-      otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
+      otherwise: `If ${conditionOf(use, answers, id, likeliest.value, decisiveIds)}, ${likeliest.result}.`,
     })),
-    ...(next && { next: questionOf(next.id) }),
+    ...(next && { next: questionFor(kind, next.id) }),
     ...(hasCapChoice(kind) && { capChoice: capChoiceOf(use, answers, (chosen ?? first).option) }),
     ...(capShortfall && { capShortfall }),
   };
+}
+
+/** Words another answer, together with those of the `listed` assumptions that it changes, if its result depends on that. */
+function conditionOf(use: UseCase, given: Answers, id: QuestionId, value: AnswerValue, listed: readonly QuestionId[]): string {
+  const changed = withAssumedAnswers(kinds[use.kind], { ...given, ...answersOf({ [id]: value }) });
+  const winnerWith = (more: Answers) => rank({ ...use, answers: { ...changed, ...more } })[0].option;
+  const implied = listed.flatMap((other) => {
+    if (other === id || changed[other] === use.answers[other] || winnerWith({ [other]: use.answers[other] }) === winnerWith({})) return [];
+    // An assumption that is only dropped has no new value, so the likeliest one with that result stands for it.
+    const instead = changed[other] ?? questions[other].usual.find(([one]) => winnerWith({ [other]: one }) === winnerWith({}))?.[0];
+    return instead === undefined ? [] : clauseOf(other, instead);
+  });
+  return [clauseOf(id, value), ...implied].join(', and ');
 }
 
 /** What the wizard takes for granted about an amount for which a kind has no default. */
@@ -191,6 +205,16 @@ export const kindQuestion: Question = {
   choices: Object.entries(kinds).map(([id, { text, detail, keywords }]) => ({ id, text, detail, keywords })),
 };
 
+const questionFor = (kind: Kind | undefined, id: QuestionId): Question => ({ ...questionOf(id), ...kind?.wording?.[id] });
+
+/** Returns the questions after the first, in the words of a kind. */
+export function questionsFor(kind: string | undefined): readonly Question[] {
+  return (Object.keys(questions) as QuestionId[]).map((id) => questionFor(isKind(kind) ? kinds[kind] : undefined, id));
+}
+
+/** Returns the questions that a kind does not ask. */
+export const neverAsked = (kind: string | undefined): readonly string[] => (isKind(kind) && kinds[kind].neverAsks) || [];
+
 function isKind(value: unknown): value is KindId {
   return typeof value === 'string' && Object.hasOwn(kinds, value);
 }
@@ -224,12 +248,13 @@ function toRecommendation(ranked: RankedOption, use: UseCase): Recommendation {
   const { sentence, steps, watch, references } = option;
   const partition = partitionOf(option, option.guarantee(use), use.answers);
   const [worst] = ranked.drawbacks;
-  const why = worst === undefined ? ranked.reason : `${ranked.reason} ${ranked.ruledOut ? 'Unmet requirement' : 'Drawback'}: ${worst}`;
+  const drawback = worst && `${ranked.ruledOut ? 'Unmet requirement' : 'Drawback'}: ${worst}`;
   const isOtherSql = option.on?.includes('postgres') && use.answers.runs?.includes('mysql');
   const dialect = isOtherSql ? ' You run MySQL or SQL Server: translate the PostgreSQL statements and settings named here.' : '';
   return {
     ...toConsideredOption(ranked, use),
-    why,
+    why: drawback ? `${ranked.reason} ${drawback}` : ranked.reason,
+    ...(drawback && { drawback }),
     sentence: sentence(use.subject, use.answers) + dialect,
     partition,
     steps: steps.map(forGeneratedCode),

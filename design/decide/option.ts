@@ -5,7 +5,7 @@
 import type { Assessment, NamedUseCase, UseCase } from './assessment';
 import type { OptionId } from './ids';
 import type { Answers, delayLevels, HoldDuration, NumericQuestionId, QuestionId, Service } from './questions';
-import type { CapAnswer, Guarantee } from './types';
+import type { CapAnswer, Guarantee, Question } from './types';
 
 /** Infrastructure that texts and generated code cannot assume: connected nodes, a SQL database, or a second node. */
 export type MissingInfrastructure = 'no-cluster' | 'no-database' | 'one-node';
@@ -130,6 +130,10 @@ export interface Kind {
   readonly asks?: QuestionId;
   /** A question that comes before the others, if it can change the result. */
   readonly asksFirst?: QuestionId;
+  /** Questions that are never asked, although an answer counts. The limit of the design is printed instead. */
+  readonly neverAsks?: readonly QuestionId[];
+  /** Questions in this kind's own words. The ids of their choices keep their meaning. */
+  readonly wording?: Readonly<Partial<Record<QuestionId, Pick<Question, 'text' | 'help' | 'choices'>>>>;
   /** For each option: its base score from 0 to 10, the main reason, and any overrides for this kind. */
   readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, OptionOverrides?]>>>;
 }

@@ -2,9 +2,9 @@
 
 import { previewJson } from '../../core/text/json-preview';
 import { didYouMean } from '../../core/text/nearest';
-import { decide, kindQuestion } from './decide';
+import { decide, kindQuestion, questionsFor } from './decide';
 import { options } from './options/index';
-import { amountOf, type QuestionId, questionOf, questions } from './questions';
+import { amountOf, type QuestionId } from './questions';
 import { booleanIn, isAmbiguousNumber, isBlank, itemsIn, matchId, numberIn } from './spelling';
 import type { AnswerValue, Question, Situation } from './types';
 
@@ -18,7 +18,7 @@ export interface SituationError {
 export const unknownAnswer = 'unknown';
 
 /** Every question, starting with the kind. */
-export const allQuestions: readonly Question[] = [kindQuestion, ...(Object.keys(questions) as QuestionId[]).map(questionOf)];
+export const allQuestions: readonly Question[] = [kindQuestion, ...questionsFor(undefined)];
 
 /** Returns the source text of the unquoted number at a key path. The parsed value is not enough, since `1.200` loses its zeros. */
 export type NumberSource = (path: string) => string | undefined;

@@ -120,6 +120,8 @@ export interface ConsideredOption {
 export interface Recommendation extends ConsideredOption {
   /** The decision in one sentence. */
   readonly sentence: string;
+  /** The end of `why`, if something speaks against the option: `Drawback: You would have to run Redis as well.` */
+  readonly drawback?: string;
   /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
   /** Exactly three, in order. */

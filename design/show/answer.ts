@@ -2,7 +2,7 @@
 import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../core/text/markdown';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
-import { headlineOf, isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
+import { headlineOf, isUndecided, maxQuestionsAsked, neverAsked, rivalIn } from '../decide/decide';
 import { obviousLoserReasons } from '../decide/shortlist';
 import type { ConsideredOption, Decision, Lesson } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
@@ -28,7 +28,7 @@ export function briefMarkdown(report: Report): string {
   const { decision, selected, code } = report;
   // The list of the files says why there are none.
   if (code.files.length === 0 && !code.exists) return answerMarkdown({ ...report, code: { ...code, none: undefined } });
-  const warning = decision.chosen?.ruledOut || decision.nothingFits ? [`**Score**: ${scoreLine(selected)}`, ''] : [];
+  const warning = selected.drawback || decision.nothingFits ? [`**Score**: ${scoreLine(selected)}`, ''] : [];
   return joinLines([decisionLine(report), '', ...warning, ...fewerNodesLines(report), ...warningLines(standaloneWarningsOf(report))]);
 }
 
@@ -130,7 +130,7 @@ function renderSummary(report: Report, explained: number): string {
     ...codeLines(report.code),
     ...titledBlock('Steps', numberedList(steps.map(proseMarkdown))),
     ...titledBlock('What goes wrong', bullets(watch.map(proseMarkdown))),
-    ...(limit && files.length > 0 ? [`**Limit**: ${proseMarkdown(limit)}`, ''] : []),
+    ...(limit && (files.length > 0 || neverAsked(decision.situation.kind).length > 0) ? [`**Limit**: ${proseMarkdown(limit)}`, ''] : []),
     ...(decision.assumed.length > 0 ? [`**Assumed**: ${proseMarkdown(assumptionsText(report, explained))}`, ''] : []),
   ]);
 }

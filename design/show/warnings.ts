@@ -1,6 +1,6 @@
 /** What a user must know of a design before relying on its code. The terminal, the page, the preview and assistants all show these. */
 import { bullets, proseMarkdown } from '../../core/text/markdown';
-import { isSetup } from '../decide/code-marks';
+import { remainderOf } from '../decide/code-marks';
 import { subjectOf } from '../evaluate/evaluate';
 import type { Report } from './report';
 
@@ -13,23 +13,35 @@ export interface WarningGroup {
 }
 
 export const warningsTitle = 'What you give up';
+export const lossesTitle = 'What can be lost';
 export const leftToYouTitle = 'Left to you';
 
-/** Leaves out the steps that the code carries out, or that the list “Before you deploy” has. */
+/** Leaves out the steps that the code carries out, or that the list “Before you deploy” has, and the sentences that the losses have. */
 export function warningsOf(report: Report): readonly WarningGroup[] {
   const { decision, selected, code, evaluation, inferences } = report;
   const { losses, limit } = evaluation;
   const { steps } = subjectOf(decision, code).option;
-  const open = code.files.length > 0 ? selected.steps.filter((_, index) => !isSetup(steps[index] ?? '')) : [];
+  const open = code.files.length > 0 ? steps.map((step) => remainderOf(step, code.isSupervised === true)) : [];
+  const said = losses.flatMap(sentencesOf);
+  const withoutRepeats = (texts: readonly string[]) =>
+    texts
+      .map((text) =>
+        sentencesOf(text)
+          .filter((one) => !said.includes(one))
+          .join(' '),
+      )
+      .filter(Boolean);
   const groups: readonly WarningGroup[] = [
-    { title: 'What can be lost', items: losses },
+    { title: lossesTitle, items: losses },
     { title: 'Limit', items: limit ? [limit] : [] },
     { title: 'Assumed', items: [...inferences, assumptionsText(report)].filter(Boolean) },
-    { title: 'What goes wrong', items: selected.watch.filter((text) => !losses.includes(text)), canWait: true },
-    { title: leftToYouTitle, items: open, canWait: true },
+    { title: 'What goes wrong', items: withoutRepeats(selected.watch), canWait: true },
+    { title: leftToYouTitle, items: withoutRepeats(open), canWait: true },
   ];
   return groups.filter(({ items }) => items.length > 0);
 }
+
+const sentencesOf = (text: string): readonly string[] => text.split(/(?<=\.) /);
 
 /** States every assumption, the weightiest first. The first `explained` also say what another answer changes. */
 export function assumptionsText({ decision }: Report, explained = 1): string {

@@ -29,13 +29,45 @@ async function printed(cwd: string, flags: string): Promise<string> {
 }
 
 test('--code says what can be lost, what was assumed, the limit, and what is left to do', async (t) => {
-  const likes = await printed(directory(t, plain), `--kind counter --set runs=postgres ${apply}`);
+  const likes = await printed(directory(t, plain), `--kind counter ${apply}`);
   assert.match(likes, /^What can be lost: .*each deploy loses the totals/m);
   assert.match(likes, /^Assumed: The data may be lost/m);
   const stock = await printed(directory(t, plain), `--kind inventory --set runs=postgres --option ra ${apply}`);
   assert.match(stock, /^Recommended instead: Postgres, 10 of 10/m);
   assert.match(stock, /^Limit: [\d,]+ changes a second/m);
   assert.match(stock, /^Left to you\b[\s\S]*retry with the same arguments/m);
+});
+
+test('--code names the drawback of a design, and the limit of its code', async (t) => {
+  assert.match(await printed(directory(t, plain), `--kind cache --set late=now ${apply}`), /^Score: Redis, .*Drawback: .*run Redis/m);
+  const rows = (rate: number) =>
+    printed(directory(t, plain), `--kind measurements --set runs=postgres --set writesPerSecond=${rate} ${apply}`);
+  const [within, beyond] = [await rows(60_000), await rows(200_000)];
+  assert.match(within, /^Limit: About 20,000 rows a second on each node/m);
+  assert.doesNotMatch(within, /500,000|the code refuses rows/);
+  assert.match(beyond, /At 200,000 changes a second on 3 nodes, the code refuses rows/);
+});
+
+test('a warning is dropped only from an output that has it twice, and a step only where the edits carry it out', async (t) => {
+  const count = (output: string) => output.match(/discarded after 20 attempts/g)?.length;
+  const events = '--kind events --set runs=postgres';
+  assert.deepEqual(
+    [count(await printed(directory(t, plain), events)), count(await printed(directory(t, plain), `${events} ${apply}`))],
+    [1, 1],
+  );
+  const flags = `--kind last-seen --set runs=postgres ${apply}`;
+  const step = /Keep it after the repo/;
+  assert.doesNotMatch(await printed(directory(t, withChildren('', 'ShopWeb.Endpoint')), flags), step);
+  // The callers may be among the children that the wizard cannot read.
+  assert.match(await printed(directory(t, edited(plain, [['children = []', 'children = Core.children()']])), flags), step);
+});
+
+test('`mix deps.get` is a step only if a package was added, or mix.lock lacks one', async (t) => {
+  const flags = `--kind cache --option pubsub-cache --set network=private ${apply}`;
+  const files = edited(phoenix, [['{:dns_cluster,', '{:cachex, "~> 4.1"}, {:dns_cluster,']]);
+  assert.doesNotMatch(await printed(directory(t, files), flags), /deps\.get/);
+  const lock = '%{"dns_cluster": {:hex, :dns_cluster, "0.2.0", "a"}}';
+  assert.match(await printed(directory(t, { ...files, 'mix.lock': lock }), flags), /deps\.get/);
 });
 
 test('a scheduled job is named by the run that adds it', async (t) => {

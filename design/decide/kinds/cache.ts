@@ -39,6 +39,18 @@ export const cache = kindFrom(page, {
   subject: 'the copies',
   normal: { runs: ['postgres'], late: 'minutes', survives: false, costly: false, purge: false, outage: false },
   onlyCopies: true,
+  neverAsks: ['writesPerSecond'],
+  wording: {
+    late: {
+      text: 'After a change, how long may a node show the old value?',
+      help: 'A new price, for example.',
+      choices: [
+        { id: 'now', text: 'Not even a millisecond', detail: 'All nodes read one shared copy.' },
+        { id: 'seconds', text: 'A moment', detail: 'A broadcast clears the copies. A node that misses it stays stale.' },
+        { id: 'minutes', text: 'A minute or more', detail: 'Until its copy expires.' },
+      ],
+    },
+  },
   obvious: ['local-cache'],
   fits: {
     'local-cache': [

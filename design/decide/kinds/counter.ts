@@ -10,6 +10,10 @@ export const counter = kindFrom(page, {
   requires: ['Eventual', 'The total converges on the sum of all increments.'],
   subject: 'the totals',
   normal: { runs: ['postgres'], survives: false, late: 'seconds', writesPerSecond: 100, nodes: 3 },
+  // Totals are saved where there is a database, unless the nodes must count without reaching it.
+  implied: ({ runs = [], offline, partition, twice, regions }) => ({
+    survives: runs.includes('postgres') && !offline && partition !== 'continue' && twice !== 'merges' && !regions,
+  }),
   fits: {
     'counters-per-node': [9, 'No count waits for another node, and a sum is cheap.'],
     batches: [

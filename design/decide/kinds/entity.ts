@@ -128,9 +128,14 @@ export const entity = kindFrom(page, {
     alone: false,
   },
   // With a database available, assume that state is persisted unless the answers suggest that it may be lost.
-  implied: ({ runs = [], lives, twice, alone, regions }) => ({
-    survives: runs.includes('postgres') && lives === 'on-demand' && twice !== 'merges' && !alone && !regions,
-  }),
+  implied: (answers) => {
+    const { runs = [], lives, twice, alone, regions, offline, partition } = answers;
+    // A keeper stops its processes while it cannot reach the database.
+    const mustRunCutOff = lives === 'always' && (offline || partition === 'continue');
+    return {
+      survives: runs.includes('postgres') && !isPinnedToNode(answers) && !mustRunCutOff && twice !== 'merges' && !alone && !regions,
+    };
+  },
   obvious: ['horde', 'global'],
   fits: {
     'every-node': [

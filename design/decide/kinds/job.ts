@@ -8,6 +8,7 @@ export const job = kindFrom(page, {
   subject: 'the jobs',
   normal: { runs: ['postgres'], twice: 'damage', alone: false, writesPerSecond: 10 },
   asksFirst: 'twice',
+  neverAsks: ['writesPerSecond'],
   implied: ({ twice, survives, alone }) =>
     alone ? { twice: 'harmless' } : twice === 'harmless' && survives === false ? { alone: true } : {},
   obvious: ['oban'],

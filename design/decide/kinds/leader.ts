@@ -21,7 +21,7 @@ export const leader = kindFrom(page, {
   requires: ['Strong', 'At most one node acts in the role at a time.'],
   subject: 'the role',
   normal: { runs: ['postgres'], twice: 'damage', nodes: 3, alone: false },
-  implied: ({ twice, alone }) => (alone ? { twice: 'harmless' } : { alone: twice === 'harmless' }),
+  implied: ({ alone }) => (alone ? { twice: 'harmless' } : {}),
   obvious: ['global', 'horde'],
   background: true,
   fits: {

@@ -1,5 +1,7 @@
+import { bufferedRowsPerSecond } from '../code-limits';
 import { kindFrom } from '../option-page';
 import { batches } from '../options/batches';
+import { amountOf } from '../questions';
 import { statementForEachWrite } from '../variants';
 import page from './measurements.md';
 
@@ -14,11 +16,14 @@ export const measurements = kindFrom(page, {
     batches: [
       10,
       'A thousand rows cost one statement; a crash loses the last seconds.',
-      {
+      ({ writesPerSecond = 0, nodes = 3 }) => ({
         most: { writesPerSecond: [500_000, 'one database takes no more, even in batches'] },
         partition: { ...batches.partition, heal: 'Nothing to merge: rows are only added.' },
         without: {},
-      },
+        ...(writesPerSecond > nodes * bufferedRowsPerSecond && {
+          unwritten: `At ${amountOf('writesPerSecond', writesPerSecond)} on ${amountOf('nodes', nodes)}, the code refuses rows. Add nodes, or raise \`@most\` and measure it.`,
+        }),
+      }),
     ],
     log: [9, 'It buffers rows while the database is slow, and other consumers can read them too.'],
     postgres: [

@@ -14,6 +14,7 @@ export const rateLimit = kindFrom(page, {
   requires: ['Eventual', 'The limit holds approximately across nodes.'],
   subject: 'requests',
   normal: { runs: ['postgres'], late: 'seconds', survives: false, nodes: 3, writesPerSecond: 100 },
+  neverAsks: ['writesPerSecond'],
   fits: {
     redis: [
       10,

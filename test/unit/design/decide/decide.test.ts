@@ -190,7 +190,7 @@ test('no summary, step or code uses a technology that an answer rules out, for u
 /** Keyed by test title: situations, each with the option that must be recommended. */
 const expectedRecommendations: Readonly<Record<string, readonly (readonly [Situation, string])[]>> = {
   'always-on processes get a ring or saved state, and pinned ones get :syn': [
-    [{ kind: 'entity', lives: 'always', count: 100 }, 'hash-ring'],
+    [{ kind: 'entity', lives: 'always', count: 100, survives: false }, 'hash-ring'],
     [{ kind: 'entity', lives: 'always', twice: 'damage' }, 'local-process'],
     [{ kind: 'entity', lives: 'pinned' }, 'syn'],
   ],
@@ -407,7 +407,7 @@ const expectedRecommendations: Readonly<Record<string, readonly (readonly [Situa
     [{ kind: 'events', late: 'now', ordered: true, runs: ['postgres', 'kafka'] }, 'log'],
   ],
   'work that may be duplicated or lost gets the least coordination that the network allows': [
-    [{ kind: 'leader', runs: ['postgres'], twice: 'harmless' }, 'every-node'],
+    [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: true }, 'every-node'],
     [{ kind: 'leader', runs: ['none'], twice: 'harmless', alone: false }, 'global'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: false }, 'global'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: false, network: 'none' }, 'postgres-lock'],

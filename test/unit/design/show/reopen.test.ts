@@ -59,7 +59,7 @@ test('an assumption is read from the wording of an earlier release', () => {
   const cases: readonly (readonly [Situation, string, Situation])[] = [
     [{ kind: 'leader' }, 'Each node can do it for itself', { alone: true }],
     [{ kind: 'entity' }, 'Duplicates do damage', { twice: 'damage' }],
-    [{ kind: 'counter' }, 'It must survive a deploy', { survives: true }],
+    [{ kind: 'counter', runs: ['none'] }, 'It must survive a deploy', { survives: true }],
     [{ kind: 'events' }, 'It may be lost or can be rebuilt', { survives: false }],
     [{ kind: 'entity' }, 'It must survive a stop of all nodes', { rolling: false }],
     [{ kind: 'session' }, 'Other devices or the server itself read it', { shared: true }],
@@ -141,4 +141,18 @@ test('a record in which nothing fitted reopens without a choice, until an answer
   assert.match(documentMarkdown(reopenSaved(text)), /Nothing fits well here/);
   assert.match(reopenSaved(text).notice ?? '', /saved without a choice.*Phoenix\.PubSub/);
   assert.equal(reopen({ ...chat, survives: false }, savedDecisions(text)[0]!.choices[0], project).verbatim, undefined);
+});
+
+test('a decision that was saved under the less cautious defaults of an earlier release reopens with its option', () => {
+  for (const [answers, option, assumed] of [
+    [{ kind: 'counter' }, 'counters-per-node', { survives: false }],
+    [{ kind: 'entity', lives: 'always' }, 'hash-ring', { survives: false }],
+    [{ kind: 'leader', twice: 'harmless' }, 'every-node', { alone: true }],
+  ] as const) {
+    const text = record({ ...answers, runs: ['postgres'] }, embeddedDataComment('decision', { option, assumed }), '**Decision**: Saved.');
+    const { situations = [], choices = [] } = savedDecisions(text)[0] ?? {};
+    const { selected, notice } = reopen(situations[0] ?? {}, choices[0], project);
+    assert.deepEqual([selected.option, selected.ruledOut], [option, undefined]);
+    assert.match(notice ?? '', /Today’s advice differs.*today’s default is that/);
+  }
 });
