@@ -70,7 +70,7 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await page.keyboard.press('Escape');
     await run('View: Revert and Close Editor');
     await run('View: Close All Editors');
-    await page.setViewportSize({ width: 980, height: 640 });
+    await page.setViewportSize({ width: 980, height: 860 });
     await openWizard(page, run);
   },
   async drill({ page, run, runInLab }) {
@@ -134,7 +134,7 @@ export async function takeReadmePictures(vsix: string, target: string): Promise<
       await page.keyboard.press('Escape');
       await run('View: Toggle Panel Visibility');
       await run('View: Close All Editors');
-      await page.setViewportSize({ width: 1200, height: 700 });
+      await page.setViewportSize({ width: 960, height: 900 });
       await openWizard(page, run);
       await webview(page).getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
       await webview(page).getByRole('heading', { level: 1, name: 'seat reservations' }).click();

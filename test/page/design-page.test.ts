@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isToExtension, type SerializedProjectFacts } from '../../client/webview/messages';
+import { rewordForEditor } from '../../client/webview/wording';
 import { decide } from '../../design/decide/decide';
 import { kindChoices } from '../../design/decide/kind-search';
 import { situationFromProject } from '../../design/decide/project';
@@ -112,27 +113,82 @@ test('with forced colours, the picked option and the side that accepts writes re
   await page.picture('design forced colours');
 });
 
-test('for every kind the first screen has at most 480 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
+test('for every kind, the part above the tabs has the decision, each loss, caution and the limit, and no score or chart', async () => {
   const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
     for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }, { kind, partition: 'continue' }]) {
       await show(page, answers);
       const name = JSON.stringify(answers);
-      const { selected, decision } = reportFor(answers);
+      const { selected, decision, evaluation, inferences } = reportFor(answers);
       const { guarantee } = selected;
-      const text = renderedText(await page.page.getByRole('main').innerText());
-      const { scope, partitionCost, latency } = guarantee;
+      const text = renderedText((await page.page.locator('.design > :not(.parts)').allInnerTexts()).join(' '));
       const lesson = decision.nothingFits?.lesson;
-      for (const part of [selected.sentence, ...(lesson ? [lesson.reason] : [capLabel(guarantee), scope, partitionCost, latency])])
-        assert.ok(text.includes(renderedText(part)), `${name}: ${part}`);
-      assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated/, name);
-      const words = text.split(' ').filter((word) => /\p{L}/u.test(word)).length;
-      assert.ok(words <= 480, `${name}: ${words} words`);
-      for (const { bottom } of await boxes(page, 'h1, .cap, .actions, .trade-off, .cut'))
-        assert.ok(bottom <= editorSize.height, `${name}: ${bottom}`);
+      const warnings = [capLabel(guarantee), selected.drawback, evaluation.limit, ...inferences];
+      for (const part of [selected.sentence, ...(decision.nothingFits ? [lesson?.reason] : warnings)])
+        assert.ok(text.includes(renderedText(rewordForEditor(part ?? ''))), `${name}: ${part}`);
       assert.equal((await overflow(page)).right, 0, name);
+      if (decision.nothingFits) continue;
+      assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated code (?!fits|does not fit)|\/10|Shortlist|Normal latency/, name);
+      assert.deepEqual(
+        (await page.page.locator('.losses li').allInnerTexts()).map(renderedText),
+        evaluation.losses.map(renderedText),
+        name,
+      );
+      assert.equal(await page.page.locator('.actions vscode-button').count(), 1, name);
+      const tab = renderedText(await page.page.locator('#parts-panel').innerText());
+      for (const part of [guarantee.scope, guarantee.partitionCost, guarantee.latency, selected.why])
+        assert.ok(tab.includes(renderedText(rewordForEditor(part))), `${name}: ${part}`);
     }
   }
+});
+
+test('at full width and beside the chat, the first screen has the question, the decision, the picture, the losses and the button', async () => {
+  for (const width of [1440, 640]) {
+    const page = await openPage({ width, height: 900 });
+    for (const answers of [{ ...seats, runs: ['none'], nodes: 5 }, { kind: 'cart', offline: true }, { kind: 'cache' }]) {
+      await show(page, { runs: ['postgres'], network: 'private', ...answers });
+      const [actions] = await boxes(page, '.actions');
+      const parts = await boxes(page, '.question, h1, .cut, .losses');
+      assert.equal(parts.length, 4);
+      assert.ok(actions!.bottom <= 900 && parts.every(({ bottom }) => bottom <= actions!.top), `${answers.kind} at ${width}`);
+      assert.equal(await page.page.locator('.standing').innerText(), 'Recommended so far');
+    }
+  }
+});
+
+test('beside the chat, only the page scrolls, and no answer or label sticks out of its box', async () => {
+  const page = await openPage({ width: 640, height: 690 });
+  const faults = () =>
+    page.page.evaluate(() => {
+      const scrolls = (one: Element) =>
+        /auto|scroll|hidden/.test(getComputedStyle(one).overflowY) && one.scrollHeight > one.clientHeight + 1;
+      const boxes = document.querySelectorAll('.question, .choice, .answered, .cap-switch label, .frame, .side, .losses, .actions');
+      const inner = [...document.querySelectorAll('main :not(.quiet-caption)')].filter(scrolls);
+      return [...inner, ...[...boxes].filter((one) => one.scrollWidth > one.clientWidth + 1)].map(({ className }) => className);
+    });
+  for (const { id: kind } of kindChoices)
+    for (const answers of [{ kind }, { kind, runs: ['postgres'], network: 'private' }]) {
+      await show(page, answers);
+      assert.deepEqual(await faults(), [], JSON.stringify(answers));
+    }
+  await show(page, fiveNodes);
+  await openTab(page, 'Code');
+  assert.deepEqual(await faults(), []);
+});
+
+test('an assumption that risks data stays in sight while another question is open, and More questions takes the load of a cache', async () => {
+  const design = await openPage({ state: { answers: { kind: 'cache', runs: ['postgres'], network: 'private' } } });
+  const { page } = design;
+  await page.locator('.assumed').getByText('The data may be lost or rebuilt').waitFor();
+  await page.getByRole('button', { name: 'A moment' }).click();
+  await headline(design).getByText('broadcast').waitFor();
+  await page.locator('.provisos').getByText('changes a second').waitFor();
+  await page.getByText('More questions').click();
+  await page.getByRole('button', { name: 'How many changes a second, at peak?' }).click();
+  await page.keyboard.type('50\n');
+  await page.locator('.chips').getByText('50 changes a second').waitFor();
+  await show(design, { kind: 'counter', runs: ['postgres'], regions: true });
+  await page.locator('.verdict .caution').getByText('no longer assumed to survive a deploy').waitFor();
 });
 
 test('the trade-off plot positions each shortlisted option correctly, without overlapping labels down to 320 px', async () => {
@@ -205,7 +261,7 @@ test('assumed and optional questions can be answered, and the partition diagram 
 test('another option can be picked by keyboard or in the comparison, is used by the buttons, and can be reverted', async () => {
   const page = await openPage({ state: { answers: fiveNodes } });
   const { keyboard } = page.page;
-  const standing = page.page.locator('.standing');
+  const standing = page.page.locator('.verdict');
   const visited = new Set<string>();
   const options = shortlist(decide(fiveNodes));
   await page.page.getByRole('radio', { name: /^Raft with :ra: \d+ of 10, recommended; CP, linearizable$/, checked: true }).focus();
@@ -214,7 +270,7 @@ test('another option can be picked by keyboard or in the comparison, is used by 
     const option = await page.page.locator('input:focus:checked').inputValue();
     visited.add(option);
     assert.equal(await headline(page).innerText(), renderedText(reportFor({ ...fiveNodes, option }).selected.sentence));
-    assert.match(await standing.innerText(), option === 'ra' ? /^Recommended$/ : /^Not .*Back to Raft with :ra$/);
+    assert.match(await standing.innerText(), option === 'ra' ? /Recommended so far/ : /Your choice[\s\S]*^Not .*Back to Raft with :ra$/m);
   }
   assert.equal(visited.size, options.length);
 
@@ -233,16 +289,16 @@ test('another option can be picked by keyboard or in the comparison, is used by 
   await page.reload();
   await page.page.getByRole('button', { name: 'Picked Postgres', pressed: true }).waitFor();
   await page.page.getByRole('button', { name: 'Back to Raft with :ra' }).press('Enter');
-  assert.equal(await standing.innerText(), 'Recommended');
+  assert.match(await page.page.locator('.standing').innerText(), /^Recommended/);
   assert.equal(await page.page.locator(':focus').innerText(), 'Options');
 
   await show(page, { ...fiveNodes, disks: false });
   await openTab(page, 'Decision');
   await page.page.getByRole('radio', { name: 'Raft with :ra: ruled out' }).click();
-  assert.match(await standing.innerText(), /^Not recommended: it fails a requirement\./);
+  assert.match(await standing.innerText(), /^Not recommended: it fails a requirement\./m);
   // Changing the use case must reset the pick, although Raft is also a (non-recommended) option for carts.
   await chooseKind(page, 'Shopping cart');
-  assert.equal(await standing.innerText(), 'Recommended');
+  assert.match(await page.page.locator('.standing').innerText(), /^Recommended/);
 });
 
 test('the tabs contain the whole evaluation and every generated file, and work with the arrow keys', async () => {
@@ -333,9 +389,13 @@ test('choosing a use case gives a recommendation, and questions can be answered 
   }
   assert.ok(questions.length > 0 && new Set(questions).size === questions.length);
   // Each skipped question shows the answer that is assumed.
-  for (const question of questions) assert.match(await page.page.locator('.answered', { hasText: question }).innerText(), /Assumed: /);
+  for (const question of questions)
+    await page.page
+      .locator('.assumed')
+      .getByRole('button', { name: `${question} Assumed: ` })
+      .waitFor();
 
-  await page.page.locator('.answered', { hasText: 'What do you already run?' }).click();
+  await page.page.getByRole('button', { name: 'What do you already run?' }).click();
   await page.page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
   await headline(page).getByText('Postgres').waitFor();
   await page.page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
@@ -415,16 +475,14 @@ test('answers inferred from the project survive a reload without being resent', 
   assert.deepEqual(page.said.at(-1), { type: 'save', answers: { ...seats, app: 'shop', network: 'private', runs: ['none'] } });
 });
 
-test('a narrow page keeps the decision and its buttons in view, and the next change clears the reopened notice', async () => {
+test('a narrow page keeps its buttons in view, and the next change clears the reopened notice', async () => {
   for (const theme of themeNames.slice(0, 2)) {
     const notice = '“Seat reservations” was saved as “Raft with :ra”. Today’s advice differs: Netsplit recommends “Postgres”.';
     const answers = { ...seats, runs: ['postgres'], network: 'private', option: 'ra' };
     const page = await openPage({ theme, ...editorSize, width: 500, state: { answers, notice } });
     await page.page.getByText(notice).waitFor();
     await page.picture(`design reopened ${theme}`);
-    for (const { top, bottom } of await boxes(page, 'h1, .actions')) assert.ok(top >= 0 && bottom <= editorSize.height);
-    const [pane, question] = await boxes(page, 'aside, .question legend');
-    assert.ok(question!.bottom < pane!.bottom);
+    for (const { top, bottom } of await boxes(page, '.question legend, .actions')) assert.ok(top >= 0 && bottom <= editorSize.height);
     await page.page.getByRole('button', { name: 'Back to Postgres' }).click();
     assert.equal(await page.page.getByText(notice).count(), 0);
   }
@@ -433,7 +491,7 @@ test('a narrow page keeps the decision and its buttons in view, and the next cha
 test('a narrow page is unchanged after a reload, and a corrupt saved state opens an empty wizard', async () => {
   const page = await openPage({ width: 600, state: { answers: seats } });
   await page.page.getByRole('textbox', { name: 'What do you call it?' }).fill('boxes at the opera');
-  await page.page.getByText('Boxes at the opera', { exact: true }).waitFor();
+  await headline(page).getByText('boxes at the opera').waitFor();
   const seen = await page.page.locator('#page').innerText();
   await page.reload();
   assert.equal(await page.page.locator('#page').innerText(), seen);
@@ -506,8 +564,8 @@ test('the CAP question is visible from the start, and changing its answer replac
   await design.page.getByRole('radio', { name: /^Consistency/, checked: true }).waitFor();
   await design.page.getByText('It goes on').click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);
-  assert.match(await design.page.locator('.warnings').innerText(), /may be lost/);
-  assert.match(await design.page.locator('.costs.caution').innerText(), /^What can be lost: Everything, if all nodes stop/);
+  assert.match(await design.page.locator('.verdict .caution').innerText(), /no longer assumed to survive/);
+  assert.match(await design.page.locator('.losses li').first().innerText(), /^Everything, if all nodes stop/);
   await show(design, { kind: 'ids' });
   assert.equal(await design.page.locator('.cap-switch').count(), 0);
 });
@@ -521,37 +579,15 @@ test('a design that is neither CP nor AP assumes no side, and the headline says 
   assert.equal(await design.page.locator('.cap-switch:has(input:focus):not(:has(:checked))').count(), 1);
 });
 
-test('in an 800 px window, with or without the side bar, the picture is on the first screen', async () => {
-  for (const [width, theme] of [
-    [750, 'Light Modern'],
-    [450, 'Dark Modern'],
-  ] as const) {
-    const design = await openPage({ theme, ...editorSize, width });
-    for (const answers of [
-      fiveNodes,
-      { kind: 'money', partition: 'continue' },
-      { kind: 'presence', partition: 'refuse' },
-      { kind: 'configuration' },
-    ]) {
-      await show(design, answers);
-      await design.picture(`design ${width} ${answers.kind}`);
-      for (const { bottom } of await boxes(design, 'h1, .cut'))
-        assert.ok(bottom <= editorSize.height, `${answers.kind} at ${width}: ${bottom}`);
-      assert.equal((await overflow(design)).right, 0);
-    }
-  }
-});
-
-test('in an 800 px window with the side bar, the open question shows its first answer, and the sides keep clear of their frame', async () => {
+test('in an 800 px window with the side bar, the open question and the button are in sight, and the sides keep clear of their frame', async () => {
+  const design = await openPage({ theme: 'Dark Modern', ...editorSize, width: 450 });
   for (const answers of [{ kind: 'cart' }, seats, fiveNodes]) {
-    const design = await openPage({ theme: 'Dark Modern', ...editorSize, width: 450 });
     await show(design, answers);
-    await design.page.evaluate(() => new Promise(requestAnimationFrame));
     await design.picture(`design 450 question ${Object.keys(answers).length}`);
-    const box = async (selector: string) => (await design.page.locator(selector).first().boundingBox()) ?? assert.fail(selector);
-    const [aside, legend, choice] = [await box('aside'), await box('.question legend'), await box('.question .choices > *')];
-    assert.ok(legend.y >= aside.y && choice.y + choice.height <= aside.y + aside.height, JSON.stringify(answers));
-    assert.ok((await box('.side')).x - (await box('.cut > .frame')).x >= 8);
+    const [question, frame, side, actions] = await boxes(design, '.question, .frame, .side:first-child, .actions');
+    assert.ok(question!.bottom <= actions!.top && actions!.bottom <= editorSize.height, JSON.stringify(answers));
+    assert.ok(side!.left - frame!.left >= 8);
+    assert.equal((await overflow(design)).right, 0);
   }
 });
 
@@ -586,7 +622,7 @@ test('the CAP switch and a database change the advice for an inventory, and Rese
   await page.keyboard.press('ArrowLeft');
   await headline(design).getByText('Raft').waitFor();
   await page.getByRole('button', { name: 'Reset' }).click();
-  await page.getByText('Assumed', { exact: true }).waitFor();
+  await page.locator('.cap-switch').getByText('Assumed').waitFor();
   await page.getByRole('button', { name: 'What do you already run?' }).click();
   await page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
   await headline(design).getByText('Postgres').waitFor();

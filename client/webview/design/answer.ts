@@ -1,46 +1,78 @@
-/** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
+/** Renders the recommendation, what it can lose and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { headlineOf, rivalIn } from '../../../design/decide/decide';
 import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
+import { capLabel } from '../../../design/evaluate/guarantee';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from '../../../design/show/answer';
-import { titleOf } from '../../../design/show/report';
-import { type WarningGroup, warningsOf, warningsTitle } from '../../../design/show/warnings';
+import { lossesTitle, warningsOf, warningsTitle } from '../../../design/show/warnings';
 import { simulatedOptionOf } from '../../../design/simulate/scenario-for';
-import { eyebrow, listSection, title, toneIcon } from '../parts';
+import { eyebrow, linkButton, listSection, section, title, toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
 import { evaluationTabs } from './evaluation';
 import type { AnswerParts, DecidedPage } from './model';
 import { partitionFigure } from './partition';
-import { capBadge, fold } from './parts';
+import { capBadge, definitionList } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
 import { trialButton, trialView } from './trial';
 
 export function answerView(page: DecidedPage): AnswerParts {
-  const { decision, selected } = page;
+  const { decision, selected, evaluation, view } = page;
+  const { losses, limit } = evaluation;
+  // The picture shows that a side refuses, but not what it costs if both go on.
+  const isCostDrawn = selected.guarantee.sides && selected.guarantee.cap === 'CP';
   const tabs = [{ id: 'decision', title: 'Decision', content: () => decisionTab(page) }, ...evaluationTabs(page)];
   return {
-    verdict: html`<div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${recommendationStatus(page)}</div>
+    verdict: html`<div class="first-line">${eyebrow('Design', recommendationStatus(page))} ${capBadge(selected.guarantee)}</div>
       ${title(prose(headlineOf(decision, selected)))}
-      <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>`,
-    actions: html`${actions(page)} ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}`,
+      ${reasons(page)}
+      ${pickedCaution(page)}
+      ${view.notice ? html`<p class="callout caution" role="status">${prose(view.notice)}</p>` : nothing}
+      ${view.saved ? html`<p class="note">${view.saved}</p>` : nothing}`,
     picture: partitionFigure(page),
-    body: html`${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
-      ${trialView(page)}
-      ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}`,
+    besidePicture: html`<section class="losses">
+      <h2>${lossesTitle}</h2>
+      <div class="callout caution">${bullets(losses)}</div>
+      ${isCostDrawn ? nothing : html`<p><strong>Cost in a partition:</strong> ${prose(selected.guarantee.partitionCost)}</p>`}
+    </section>`,
+    limit: limit && html`<strong>Limit</strong><p>${prose(limit)}</p>`,
+    actions: html`${actions(page)} ${trialView(page)}`,
+    body: tabsView({ name: 'parts', label: 'Evaluation', open: view.tab, select: (tab) => page.setView({ tab }) }, tabs),
   };
 }
 
-/** Shows whether the selected option is the recommended one. If not, adds a link back to the recommendation. */
-function recommendationStatus({ decision: { nothingFits }, selected, recommended, pick, focus, view }: DecidedPage): TemplateResult {
-  if (!nothingFits && selected.option === recommended.option)
-    return html`<p class="standing badge good">${view.notice ? 'Recommended for the saved answers' : 'Recommended'}</p>`;
+/** While a question is open, only what speaks against the option is shown. The scope says what an offline client must do itself. */
+function reasons({ decision, selected, question, answers }: DecidedPage): TemplateResult | typeof nothing {
+  const runnerUp = question || decision.chosen ? undefined : rivalIn(decision);
+  const sentences = [
+    question ? selected.drawback : selected.why,
+    answers.offline && selected.guarantee.scope,
+    runnerUp && `Runner-up: ${runnerUp.name}.`,
+  ].filter(Boolean);
+  return sentences.length > 0 ? html`<p>${prose(sentences.join(' '))}</p>` : nothing;
+}
+
+function isRecommended({ decision, selected, recommended }: DecidedPage): boolean {
+  return !decision.nothingFits && selected.option === recommended.option;
+}
+
+/** While a question is open, its answer can still change the recommendation. */
+function recommendationStatus(page: DecidedPage): TemplateResult {
+  const recommended = page.view.notice ? 'Recommended for the saved answers' : page.question ? 'Recommended so far' : 'Recommended';
+  return html`<strong class="standing">${isRecommended(page) ? recommended : 'Your choice'}</strong>`;
+}
+
+/** Says that the selected option is not the recommended one, with a link back to that. */
+function pickedCaution(page: DecidedPage): TemplateResult | typeof nothing {
+  if (isRecommended(page)) return nothing;
+  const { selected, recommended, pick, focus } = page;
+  const { nothingFits } = page.decision;
   const back = () => {
     pick();
     focus(nothingFits ? 'h1' : '.parts [role="tab"][aria-selected="true"]');
   };
-  return html`<p class="standing picked callout caution">
+  return html`<p class="picked callout caution">
     <strong>${selected.ruledOut ? 'Not recommended: it fails a requirement.' : nothingFits ? 'Not recommended.' : 'Not the recommended option.'}</strong>
     <button type="button" class="link" @click=${back}>Back to ${nothingFits ? 'what would fit' : prose(recommended.name)}</button>
   </p>`;
@@ -50,43 +82,43 @@ function actions(page: DecidedPage): TemplateResult {
   const { decision, selected, code, trial, ask } = page;
   const hasFiles = code.files.length > 0;
   const simulated = simulatedOptionOf(decision);
-  const standIn = html`<span class="note">The simulator has no model of this option, and shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
-  const request = (type: 'create-files' | 'save' | 'simulate') => () => ask({ type, answers: decision.situation });
+  const standIn = html`<span class="note" title="The simulator has no model of this option.">(${simulated ? html`closest model: ${prose(simulated.name)}` : 'examples only'})</span>`;
+  const request = (type: 'create-files' | 'save' | 'simulate') => ({ type, answers: decision.situation });
+  const button = (text: string, type: 'create-files' | 'save') =>
+    html`<vscode-button ?secondary=${trial !== undefined} @click=${() => ask(request(type))}>${text}</vscode-button>`;
   return html`<div class="actions">
-    ${hasFiles ? html`<vscode-button ?secondary=${trial !== undefined} @click=${request('create-files')}>Create the files</vscode-button>` : nothing}
+    ${hasFiles ? button('Create the files', 'create-files') : nothing}
     ${trialButton(page)}
-    <vscode-button ?secondary=${hasFiles} @click=${request('save')}>Save the decision</vscode-button>
-    <vscode-button secondary @click=${request('simulate')}>Simulate a partition</vscode-button>
-    ${simulated?.option === selected.option ? nothing : standIn}
+    ${hasFiles ? linkButton(page, 'Save the decision', request('save')) : button('Save the decision', 'save')}
+    <span>${linkButton(page, 'Simulate a partition', request('simulate'))} ${simulated?.option === selected.option ? nothing : standIn}</span>
   </div>`;
 }
 
 function decisionTab(page: DecidedPage): TemplateResult {
   const { decision, selected, recommended } = page;
-  const isPicked = selected.option !== recommended.option;
+  const { guarantee } = selected;
   const rival = rivalIn(decision);
-  const [loss, ...others] = warningsOf(page);
-  const scores = html`<ul class="plain scores">
-    ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
-    ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
-  </ul>`;
+  const rivalLabel = selected.option === recommended.option ? 'Runner-up: ' : 'Recommended: ';
+  const later = warningsOf(page).filter(({ canWait }) => canWait);
   return html`
-    <div class="figures">
-      <div>${tradeOffFigure(page)} ${scores}</div>
-      <div>
-        <h2>${warningsTitle}</h2>
-        <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
-        <p class="costs"><strong>Normal latency:</strong> ${prose(selected.guarantee.latency)}</p>
-        ${loss && html`<p class="costs callout caution"><strong>${loss.title}:</strong> ${prose(loss.items.join(' '))}</p>`}
-      </div>
+    <div>
+      ${tradeOffFigure(page)}
+      <ul class="plain scores">
+        ${scoreListItem(selected)} ${rival ? scoreListItem(rival, rivalLabel) : nothing}
+        ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
+      </ul>
     </div>
-    <div class="warnings">${others.map(warningView)}</div>
+    ${section(
+      warningsTitle,
+      definitionList([
+        { label: capLabel(guarantee), text: guarantee.scope },
+        { label: 'In a partition', text: guarantee.partitionCost },
+        { label: 'Normal latency', text: guarantee.latency },
+      ]),
+    )}
+    ${later.map(({ title, items }) => section(title, bullets(items)))}
     ${listSection(unmigratedAnswersTitle, decision.situation.kept ?? [], keptAnswersView)}
   `;
-}
-
-function warningView({ title, items, canWait }: WarningGroup): TemplateResult {
-  return canWait ? fold(title, bullets(items)) : html`<p class="costs"><strong>${title}:</strong> ${prose(items.join(' '))}</p>`;
 }
 
 function keptAnswersView(kept: readonly string[]): TemplateResult {

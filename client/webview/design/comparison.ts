@@ -5,7 +5,7 @@ import type { AlgorithmVerdict, ComparedOption } from '../../../design/evaluate/
 import { toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
-import { capBadge } from './parts';
+import { capBadge, keepInPlace } from './parts';
 
 export function optionCards(page: DecidedPage): TemplateResult {
   return html`<div class="comparison">${repeat(
@@ -61,5 +61,5 @@ function pickButton({ selected, evaluation, pick }: DecidedPage, option: string)
   const isSelected = option === selected.option;
   const text = isSelected ? 'Picked' : 'Pick';
   const name = evaluation.options.find((one) => one.option === option)?.name ?? option;
-  return html`<button type="button" class="small pick" aria-pressed=${isSelected} aria-label="${text} ${name.replaceAll('`', '')}" @click=${() => pick(option)}>${text}</button>`;
+  return html`<button type="button" class="small pick" aria-pressed=${isSelected} aria-label="${text} ${name.replaceAll('`', '')}" @click=${(event: Event) => keepInPlace(event.target as Element, () => pick(option))}>${text}</button>`;
 }

@@ -49,11 +49,13 @@ export interface Page {
   ask(message: ToExtension): void;
 }
 
-/** The parts of the main column that surround the CAP switch. */
+/** The parts of the page that surround the CAP switch, from top to bottom. */
 export interface AnswerParts {
   readonly verdict: TemplateResult;
-  readonly actions: unknown;
   readonly picture: unknown;
+  readonly besidePicture: unknown;
+  readonly limit?: unknown;
+  readonly actions: unknown;
   readonly body: TemplateResult;
 }
 

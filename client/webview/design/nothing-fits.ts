@@ -5,7 +5,7 @@ import type { LabelledText } from '../../../design/shared/labelled';
 import { compromisesTitle, nothingFitsText, obstaclesOf, obstaclesTitle, relaxTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
 import { scenarioFor } from '../../../design/simulate/scenario-for';
-import { eyebrow, listSection, title } from '../parts';
+import { eyebrow, listSection, section, title } from '../parts';
 import { prose } from '../prose';
 import type { AnswerParts, DecidedPage } from './model';
 import { lessonFigure } from './partition';
@@ -25,6 +25,8 @@ export function nothingFitsView(page: DecidedPage): AnswerParts {
   const link = ({ option, name }: ConsideredOption, index: number) =>
     html`${index > 0 ? ', ' : ''}<button type="button" class="link" @click=${andShow(() => pick(option))}>${prose(name)}</button>`;
   const obstacles = obstaclesOf(decision).map(({ options, why }) => html`<li>${options.map(link)}: ${prose(why)}</li>`);
+  const compromises = lesson?.compromises ?? [];
+  const relaxations = listSection(relaxTitle, ways, () => html`<div class="use-cases">${ways.map(way)}</div>`);
   return {
     verdict: html`<div class="first-line">
         ${eyebrow('Design', titleOf(decision.situation))} ${lesson?.example ? html`<p class="badge caution">Needs a compromise</p>` : nothing}
@@ -33,10 +35,8 @@ export function nothingFitsView(page: DecidedPage): AnswerParts {
       <p>${lesson?.reason ?? nothingFitsText}</p>`,
     actions: lesson?.example ? simulateButton(page) : nothing,
     picture: lessonFigure(page),
-    body: html`${page.inferences.map((text) => html`<p class="callout caution">${prose(text)}</p>`)}
-      ${listSection(compromisesTitle, lesson?.compromises ?? [], compromisesView)}
-      ${listSection(relaxTitle, ways, () => html`<div class="use-cases">${ways.map(way)}</div>`)}
-      ${fold(obstaclesTitle, html`<ul>${obstacles}</ul>`)}`,
+    besidePicture: compromises.length > 0 ? section(compromisesTitle, compromisesView(compromises)) : relaxations,
+    body: html`${compromises.length > 0 ? relaxations : nothing} ${fold(obstaclesTitle, html`<ul>${obstacles}</ul>`)}`,
   };
 }
 

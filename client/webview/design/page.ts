@@ -9,11 +9,13 @@ import type { Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
 import { connectToExtension } from '../host';
 import { isRecord, type SerializedProjectFacts } from '../messages';
+import { prose } from '../prose';
 import { answerView } from './answer';
+import { answersView, assumptionsView } from './answers';
 import { capSwitch } from './cap-switch';
 import type { Page, ViewState } from './model';
 import { nothingFitsView } from './nothing-fits';
-import { questionsView } from './questions';
+import { openQuestionView } from './questions';
 import { startView } from './start';
 import { type Trial, trialSubjectOf } from './trial-state';
 
@@ -56,7 +58,6 @@ export function startDesignPage(root: HTMLElement): void {
   let projectRoot = textOrNothing(kept.root);
   let trials: readonly Trial[] = [];
   let tabName: string | undefined;
-  let shownQuestion: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
     view = { ...view, ...(next !== situation && { notice: undefined, saved: undefined }), ...change };
@@ -121,22 +122,11 @@ export function startDesignPage(root: HTMLElement): void {
       ask: line.say,
     };
     render(
-      html`<div class="design">
-        <aside aria-label="Questions">${questionsView(page)}</aside>
-        <main class="page">${mainView(page, project, trials, isLoading)}</main>
-      </div>`,
+      html`<main class="page">
+        <div class="design">${answersView(page)} ${openQuestionView(page)} ${mainView(page, project, trials, isLoading)}</div>
+      </main>`,
       root,
     );
-    if (page.question?.id !== shownQuestion) requestAnimationFrame(revealQuestion);
-    shownQuestion = page.question?.id;
-  }
-
-  /** Scrolls the questions until the open one shows its answers, but not past its start. `scrollIntoView` would scroll the page too. */
-  function revealQuestion(): void {
-    const [aside, question] = [root.querySelector('aside'), root.querySelector('.question')];
-    if (!aside || !question) return;
-    const [frame, card] = [aside.getBoundingClientRect(), question.getBoundingClientRect()];
-    aside.scrollTop += Math.min(card.top - frame.top, Math.max(0, card.bottom - frame.bottom + 8));
   }
 
   /** Focuses the open question, in its field if it has one, or the answer just given if no question is left. */
@@ -164,13 +154,17 @@ function mainView(page: Page, project: SerializedProjectFacts, trials: readonly 
   const report = reportOf(decision, { ...project, files: new Map(project.files) });
   const subject = trialSubjectOf(decision, report);
   const trial = subject && trials.find(({ path, design }) => path === subject.path && design === subject.design);
-  const { verdict, actions, picture, body } = view({ ...page, recommended, trial, ...report });
+  const { verdict, picture, besidePicture, limit, actions, body } = view({ ...page, recommended, trial, ...report });
   // Both views share this template, so that the switch keeps its element and the focus.
-  return html`<div class="figures lead">
-      <header><div class="verdict" aria-live="polite">${verdict}</div>${actions}</header>
+  return html`<header class="verdict" aria-live="polite">
+      ${verdict} ${report.inferences.map((text) => html`<p class="callout caution">${prose(text)}</p>`)}
+    </header>
+    <div class="figures">
       <div>${capSwitch(page)} ${picture}</div>
+      <div>${besidePicture}</div>
     </div>
-    ${body}`;
+    <div class="provisos">${assumptionsView(page)} ${limit}</div>
+    ${actions} ${body}`;
 }
 
 function textOrNothing(value: unknown): string | undefined {

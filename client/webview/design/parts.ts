@@ -26,3 +26,16 @@ export function listFold<Item>(
 export function capBadge(guarantee: Guarantee): TemplateResult {
   return html`<strong class="badge cap" data-cap=${guarantee.cap}>${capLabel(guarantee)}</strong>`;
 }
+
+/** Runs `change`, and scrolls so that `element` stays under the pointer although the text around it changes. */
+export function keepInPlace(element: Element, change: () => void): void {
+  const { top } = element.getBoundingClientRect();
+  change();
+  // New buttons render asynchronously, so measure just before the next paint.
+  requestAnimationFrame(() => {
+    const target = element.getBoundingClientRect().top - top + scrollY;
+    // A shorter answer must still leave room to scroll that far.
+    document.body.style.minHeight = `calc(100vh + ${Math.max(0, target)}px)`;
+    scrollTo(scrollX, target);
+  });
+}

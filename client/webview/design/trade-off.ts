@@ -9,6 +9,7 @@ import type { ConsideredOption } from '../../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../../design/evaluate/guarantee';
 import { prose } from '../prose';
 import type { DecidedPage } from './model';
+import { keepInPlace } from './parts';
 
 export function tradeOffFigure(page: DecidedPage): TemplateResult {
   const all = shortlist(page.decision);
@@ -56,7 +57,7 @@ function optionRow({ decision, selected, recommended, pick }: DecidedPage, consi
       aria-label="${name.replaceAll('`', '')}: ${fit}; ${capLabel(guarantee)}"
       aria-description=${reason}
       .checked=${live(option === selected.option)}
-      @change=${() => pick(option)}
+      @change=${(event: Event) => keepInPlace(event.target as Element, () => pick(option))}
     />
     <span class="marker" data-cap=${guarantee.cap} aria-hidden="true">${ruledOut ? '✕' : score}</span>
     <span class="name" aria-hidden="true">${prose(name)}${isRecommended ? html`&nbsp;★` : nothing}</span>
