@@ -23,6 +23,14 @@ export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
+/** The functions of `Ecto.Changeset` that extend the changeset of their first argument, and cannot add a unique constraint. */
+export const changesetSteps: readonly string[] = [
+  ...'cast cast_assoc cast_embed change put_change put_assoc put_embed force_change update_change delete_change'.split(' '),
+  ...'add_error optimistic_lock unsafe_validate_unique'.split(' '),
+  ...'acceptance change confirmation exclusion format inclusion length number required subset'.split(' ').map((name) => `validate_${name}`),
+  ...'assoc check exclusion foreign_key no_assoc'.split(' ').map((name) => `${name}_constraint`),
+];
+
 export const repoModule = 'Ecto.Repo';
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };

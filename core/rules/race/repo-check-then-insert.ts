@@ -1,4 +1,4 @@
-import { callSitesIn, maxCallDepth, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { externalRequestSearch } from '../../analysis/calls/external-effects';
 import { ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
@@ -6,13 +6,15 @@ import { transactionAround } from '../../analysis/stores/locks';
 import { lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
-import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
+import { lacksUniqueConstraint, mayAbortTransaction } from './analysis/refused-inserts';
 import { stakeOfInsert } from './analysis/repeated-steps';
 import { type ConditionalInsert, conditionalInserts, repoInsertPattern, repoLookupPattern } from './analysis/repo-conditional-inserts';
+import { databaseOf } from './analysis/repos';
 import { fieldOf } from './analysis/row-checks';
 import { schemasDefinedIn } from './analysis/schemas';
 import { upsertOrRetrySuggestions } from './edits/upsert';
@@ -25,8 +27,9 @@ export default {
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([repoInsertPattern, repoLookupPattern], { hops: 2 }) },
 
   *check(file, { project }) {
+    const code = codeAround(file, project);
     for (const found of conditionalInserts(file, project)) {
-      const { asked, insert, raises, isUpsert, isByQuery, builtBy } = found;
+      const { asked, insert, raises, isUpsert, isByQuery, hasSavepoint } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
       const { table, key } = lookUpDefinitionData(file, project?.code, found.schema, schemasDefinedIn) ?? {};
@@ -35,16 +38,18 @@ export default {
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       // Ecto turns the violation into an error only if the changeset declares the constraint.
-      const isUndeclared =
-        isSafe === true &&
-        project?.code.mayReach(fullNameOf(clause.def), /unique_constraint/, maxCallDepth) === false &&
-        (builtBy.startsWith('Ecto.Changeset.') || project.code.functionsNamed(builtBy).length > 0);
-      const refused =
-        isSafe !== false && (isRescued || !(raises || isUndeclared)) ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
+      const isHandled = isSafe !== false && (isRescued || !(raises || (isSafe && lacksUniqueConstraint(code, file, insert))));
+      const aborts =
+        isHandled &&
+        !isUpsert &&
+        !hasSavepoint &&
+        databaseOf(file, project, asked) === 'Postgres' &&
+        mayAbortTransaction(code, file, insert);
+      const refused = isHandled && !aborts ? guardAt(file, insert, duplicateRefusedMessage(isSafe)) : undefined;
       // `prepare_query/3` may filter by the index's other columns in code that is not analysed.
       const isCertain =
         isSafe === false && !isByQuery && !(index?.kind === 'wider' && project?.code.functionsNamed(`${found.repo}.prepare_query`)[0]);
-      const isLong = isCertain && hasRequestInRaceWindow(codeAround(file, project), file, clause.clause.body, found);
+      const isLong = isCertain && hasRequestInRaceWindow(code, file, clause.clause.body, found);
       const stake = isCertain ? stakeOfInsert(file, project, found) : undefined;
       // `FOR UPDATE` locks nothing where the lookup finds no row.
       const race = { write: insert, checked: [asked], stake, isProtectedBy: (locked: string) => locked !== found.schema };
@@ -54,7 +59,7 @@ export default {
           ? guardAt(file, insert, 'With `on_conflict:` the database decides between two inserts.')
           : (refused ?? ownProcessGuardOf(file, insert)),
         ...(!isLong && { severity: 'info' as const }),
-        message: `Check-then-insert race: ${consequenceOf(index, isByQuery)}`,
+        message: `Check-then-insert race: ${aborts ? abortConsequence(isSafe) : consequenceOf(index, isByQuery)}`,
         // An upsert needs a non-partial unique index on the lookup columns. Without one, PostgreSQL rejects every insert.
         suggestions: () =>
           isByQuery || ((project || index) && index?.kind !== 'unique')
@@ -67,7 +72,7 @@ export default {
   },
 } satisfies Rule;
 
-const duplicateRefusedMessage = (isUnique: true | undefined): string =>
+const duplicateRefusedMessage = (isUnique: boolean | undefined): string =>
   `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and no crash on that was found.`;
 
 /** Whether an external request between the lookup and the insert or commit widens the race window from microseconds to seconds. */
@@ -103,6 +108,9 @@ function uniquenessOf(
   // The query, or the repo's `prepare_query/3`, may filter by the index's other columns.
   return isNarrowed || uniquenessIn(project, table, [...columns, ...added])?.columns ? { kind: 'other' } : found;
 }
+
+const abortConsequence = (isUnique: boolean | undefined): string =>
+  `two requests can both find no row, and the second insert aborts its transaction${isUnique ? '' : ' or adds a duplicate'}. Pass \`on_conflict:\`.`;
 
 function consequenceOf(index: Uniqueness | undefined, isByQuery: boolean): string {
   switch (index?.kind) {

@@ -11,7 +11,17 @@ import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { usesOfValue } from '../../../analysis/values/result-branches';
 import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, calledModuleOf, calledName, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
+import {
+  type Call,
+  calledModuleOf,
+  callsBelow,
+  type Expr,
+  isAtom,
+  keywordPair,
+  keywordValue,
+  pairsOf,
+  stringValue,
+} from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepoCall, readsOneRow } from './commits';
@@ -39,8 +49,8 @@ export interface ConditionalInsert extends RowLookup {
    * Whether a conflict raises: with `insert!`, with a bare struct, which declares no unique constraint, or if no pattern matches the error.
    */
   readonly raises: boolean;
-  /** The function that returns the changeset, as `Module.function`. Empty if it comes from elsewhere, such as a parameter. */
-  readonly builtBy: string;
+  /** Whether the insert has `mode: :savepoint`, so that its failure leaves a transaction usable. */
+  readonly hasSavepoint: boolean;
   /** Whether the insert has an `on_conflict` option, or unknown options that may include one. */
   readonly isUpsert: boolean;
 }
@@ -73,7 +83,7 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
           : mayReach(insert, repoInsertPattern, 1) && insertInHelper(code, file, calleeOf(insert), search.schema);
         if (!made || made.schema !== search.schema) continue;
         const raises = made.raises || (made.isReturned && failsMatchOnError(file, insert));
-        return [{ asked, insert, branch, isUpsert: made.isUpsert, builtBy: made.builtBy, raises, ...search }];
+        return [{ asked, insert, branch, isUpsert: made.isUpsert, hasSavepoint: made.hasSavepoint, raises, ...search }];
       }
     }
     return [];
@@ -121,20 +131,11 @@ function insertOf(file: FileFacts, call: Call, code?: Code) {
   const [row, options] = call.args;
   if (!row || !/^insert!?$/.test(call.name)) return undefined;
   const isUpsert = keywordPair(options, 'on_conflict') !== undefined || options?.kind === 'variable';
+  const hasSavepoint = isAtom(keywordValue(options, 'mode'), 'savepoint');
   const fails = call.name === 'insert!' || definitionOf(file, row).kind === 'map' || failsMatchOnError(file, call);
   const raises = fails && !enclosingRunnersOf(file, call).includes('rescue');
   const isReturned = usesOfValue(file, call).every(({ kind }) => kind === 'returned');
-  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned, builtBy: builderOf(file, row) };
-}
-
-/** Skips steps such as `put_change`, which keep the constraints of the changeset that they get. */
-function builderOf(file: FileFacts, changeset: Expr): string {
-  const e = definitionOf(file, changeset);
-  const name = calledName(e);
-  if (e.kind !== 'call' || !name.startsWith('Ecto.Changeset.') || !e.args[0]) return name;
-  const earlier = builderOf(file, e.args[0]);
-  // `change` and `cast` take either a changeset or a struct.
-  return /\.(?:change|cast)$/.test(name) && !/changeset/i.test(earlier) ? name : earlier;
+  return { schema: queryOf(file, row, code).schema, isUpsert, raises, isReturned, hasSavepoint };
 }
 
 /** Whether an `{:error, changeset}` from the call raises at each of its uses, in a `=` or a `case`. A `with` passes it on. */
