@@ -1,8 +1,17 @@
-import { type CodeUnit, callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import {
+  type CodeUnit,
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  type ModuleDef,
+  textOf,
+} from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { parameterNamesBehind, queryFilterValues, variableNamesIn } from './analysis/cache-keys';
+import { parameterNamesBehind, partMissingFromKey, queryFilterValues, variableNamesIn } from './analysis/cache-keys';
 
 /** Cache functions that look up an entry and compute it with a callback on a miss. */
 const readThroughFunctions = functionsWhere(({ onMiss }) => onMiss === true);
@@ -36,11 +45,12 @@ function* omittedArgumentFindings(
   code: readonly Expr[],
 ): Iterable<Finding> {
   for (const asked of code.flatMap(queryFilterValues)) {
-    const [missing] = [...parameterNamesBehind(file, clause, asked)].filter((name) => !known.has(name));
-    if (missing === undefined) continue;
+    if ([...parameterNamesBehind(file, clause, asked)].every((name) => known.has(name))) continue;
+    const missing = partMissingFromKey(file, clause, asked, key);
+    if (!missing) continue;
     yield {
       range: key.range,
-      message: `Incomplete cache key: the query depends on \`${missing}\` but the key does not, so one caller can get another's result. Add it to the key.`,
+      message: `Incomplete cache key: the query depends on \`${textOf(file, missing.range)}\` but the key does not, so one caller can get another's result. Add it to the key.`,
       related: [{ message: 'The query uses the argument here.', range: asked.range }],
     };
     return;
