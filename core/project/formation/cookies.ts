@@ -1,5 +1,5 @@
 import { literalOf, unknownPartsIn } from '../platforms/values';
-import { hostKindOf } from './node';
+import { hostKindOf, type Node } from './node';
 import { type CheckContext, isDiscoveryEnabled, type ManualCheck, type Problem, placeOf, relatedLocation, rpcCommandFor } from './problem';
 
 export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualCheck> {
@@ -28,7 +28,7 @@ export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualC
       others: relatedLocation(active.site, 'The nodes connect to each other.'),
     };
   }
-  const [first] = peers;
+  const first = belongsToCluster(node, peers) ? peers.find((peer) => belongsToCluster(peer, peers)) : undefined;
   const other = first && first.release === node.release ? literalOf(first.cookieText) : undefined;
   const isCompose = node.container?.platform === 'compose';
   // Assume that the Compose services that start together form one cluster. For other platforms, require the same manifest and discovery query.
@@ -69,4 +69,19 @@ export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualC
       expect: 'It prints the same hash on every node, before and after a deploy.',
     },
   };
+}
+
+/** An opt-in service, such as a test runner, may have its own cookie to stay out. It belongs to the cluster only if a topology names it. */
+function belongsToCluster({ container, name: { value: name } }: Node, peers: readonly Node[]): boolean {
+  if (!container?.isOptIn) return true;
+  const own = [name && literalOf([...name.base, '@', ...name.host]), ...container.names];
+  const named = peers.flatMap(({ dialers, start }) =>
+    dialers.flatMap(({ site: { hosts, hostsVariable }, query }) => [
+      ...(hosts?.nodes ?? []),
+      ...[query, hostsVariable ? start.lookUp(hostsVariable) : undefined].flatMap(
+        (text) => (text && literalOf(text)?.split(/[\s,;]+/)) ?? [],
+      ),
+    ]),
+  );
+  return named.some((each) => own.includes(each) || own.includes(each.slice(each.indexOf('@') + 1)));
 }

@@ -161,7 +161,12 @@ function startedOf(all: readonly Container[], files: TextsByPath, releases: read
   const withProfile = (profile: string): readonly Container[] =>
     all
       .filter((each) => profilesOf(each).length === 0 || profilesOf(each).includes(profile))
-      .map((each) => ({ ...each, isOpen: true, ...(!isOnlyOne && { environment: `${each.environment}, profile ${profile}` }) }));
+      .map((each) => ({
+        ...each,
+        isOpen: true,
+        ...(byDefault.length > 0 && !isStarted(each) && { isOptIn: true }),
+        ...(!isOnlyOne && { environment: `${each.environment}, profile ${profile}` }),
+      }));
   return [...byDefault, ...profiles.flatMap(withProfile)];
 }
 

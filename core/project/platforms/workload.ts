@@ -37,6 +37,8 @@ export interface Container {
   readonly composeFiles?: readonly string[];
   /** Set if the files leave open how Compose is started: with which files, or with which profile. */
   readonly isOpen?: true;
+  /** Set for a Compose service that starts only with its profile, beside nodes that start by default. */
+  readonly isOptIn?: true;
 }
 
 /** The texts of a project's deployment files by path. */
