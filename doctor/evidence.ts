@@ -11,7 +11,7 @@ const maxFunctionLines = 40;
 
 /** Returns a finding's location and code excerpt for use in documents. `starts` are the offsets of the text's lines. */
 export function factsOfFinding(
-  { rule, message, range, fix }: LintFinding,
+  { rule, severity, message, range, fix }: LintFinding,
   path: string,
   text: string,
   starts: readonly number[] = lineStarts(text),
@@ -25,7 +25,15 @@ export function factsOfFinding(
   // A fix that reaches beyond the excerpt is not shown: half of it would be wrong.
   const shownWhole = edits.length > 0 && edits.every((edit) => edit.range.start >= start && edit.range.end <= end);
   const moved = edits.map(({ range: { start: from, end: to }, newText }) => ({ range: { start: from - start, end: to - start }, newText }));
-  return { rule: factsOfRule(rule), message, path, line: line + 1, before, ...(shownWhole && { after: applyEdits(before, moved) }) };
+  return {
+    rule: factsOfRule(rule),
+    severity,
+    message,
+    path,
+    line: line + 1,
+    before,
+    ...(shownWhole && { after: applyEdits(before, moved) }),
+  };
 }
 
 /** The lines of the function around a finding; where there is none, or it is long, a few around the finding itself. Lines count from 0. */

@@ -13,7 +13,13 @@ import type { Placeholders, ProjectNameMap } from './placeholders';
 /** The project facts that the CLI or editor supplies. Paths are project-relative with `/`, and lines are 1-based. */
 export interface KnownProject {
   /** The findings of `doctorRules`; others are ignored. */
-  readonly findings: readonly { readonly rule: string; readonly message: string; readonly path: string; readonly line: number }[];
+  readonly findings: readonly {
+    readonly rule: string;
+    readonly severity?: string | undefined;
+    readonly message: string;
+    readonly path: string;
+    readonly line: number;
+  }[];
   readonly formation?: Formation;
   readonly names?: ProjectNameMap;
 }
@@ -210,6 +216,10 @@ const observationAt = (message: string, { path, line }: Pick<Location, 'path' | 
   ...(rule && { rule }),
 });
 
+/** A topology works in spite of a key that it ignores. A misspelt key that it requires is a warning or an error. */
+const isHarmlessKey = ({ rule, severity }: KnownProject['findings'][number]): boolean =>
+  rule === 'libcluster-missing-or-unknown-key' && severity === 'info';
+
 /** Returns the lint findings for a cause. Skips those that duplicate a contradiction, which identifies its cause more precisely. */
 export function findingsFor(cause: string, { findings, formation }: KnownProject): readonly Observation[] {
   const rules = hypotheses.get(cause)?.hypothesis.rules ?? [];
@@ -218,7 +228,7 @@ export function findingsFor(cause: string, { findings, formation }: KnownProject
       ({ rule, place }) => rule === finding.rule && place.path === finding.path && place.line === finding.line,
     );
   return findings
-    .filter((finding) => rules.includes(finding.rule) && !isContradiction(finding))
+    .filter((finding) => rules.includes(finding.rule) && !isContradiction(finding) && !isHarmlessKey(finding))
     .map((finding) => observationAt(finding.message, finding, finding.rule));
 }
 

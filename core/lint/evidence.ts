@@ -1,6 +1,6 @@
 /** Findings and rules as serializable data, for generated documents and for messages between server and client. */
 import { pageOf } from './pages/index';
-import type { Rule } from './rule';
+import type { Rule, Severity } from './rule';
 
 /** The parts of a rule that generated documents show. */
 export interface RuleFacts {
@@ -23,6 +23,7 @@ export function factsOfRule({ id, summary, category }: Rule): RuleFacts {
 /** The parts of a finding that generated documents show. */
 export interface FindingFacts {
   readonly rule: RuleFacts;
+  readonly severity?: Severity;
   readonly message: string;
   /** Relative to the project, with `/`. */
   readonly path: string;

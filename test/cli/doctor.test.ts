@@ -230,6 +230,19 @@ async function causesOf(t: TestContext, files: Record<string, string>, log?: str
   return JSON.parse((await netsplit(['doctor', ...(log ? ['app.log'] : []), '--format', 'json'], { cwd })).stdout).causes;
 }
 
+test('an ignored key of a topology is no cause, and a misspelt required key is a likely one', async (t) => {
+  const causesWith = async (config: string) => {
+    const causes = await causesOf(t, {
+      'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.5"}]'),
+      'lib/a.ex': 'defmodule A do\n  def start, do: Cluster.Supervisor.start_link([Application.get_env(:libcluster, :topologies)])\nend\n',
+      'config/prod.exs': `import Config\nconfig :libcluster, topologies: [k8s: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [${config}]]]\n`,
+    });
+    return causes.filter(({ id }) => id === 'topology-misconfigured').map(({ likelihood, evidence }) => [likelihood, evidence.length]);
+  };
+  assert.deepEqual(await causesWith('service: "shop", application_name: "shop", namespace: "prod"'), []);
+  assert.deepEqual(await causesWith('servce: "shop", application_name: "shop", namespace: "prod"'), [['likely', 1]]);
+});
+
 const topOf = ([first]: readonly Cause[]): string => `${first?.likelihood} ${first?.id}`;
 
 test("doctor's fix names the file to edit, which need not have the finding", async (t) => {

@@ -38,8 +38,9 @@ export async function readProject(
 ): Promise<DoctorProject> {
   const ids = rulesToShow(reader);
   const { project, before } = await lintProject(root, { rules: rules.filter(({ id }) => ids.includes(id)), progress }, host, run);
-  const findings = findingsOf(before).map(({ path: shown, finding: { rule, message, range } }) => ({
+  const findings = findingsOf(before).map(({ path: shown, finding: { rule, severity, message, range } }) => ({
     rule: rule.id,
+    severity,
     message,
     path: relativePath(root, path.resolve(host.cwd, shown)),
     range,

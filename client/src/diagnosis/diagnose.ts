@@ -142,7 +142,7 @@ function diagnosisOf(doctor: Doctor | undefined, project: Project | string): Dia
   const known: KnownProject = {
     formation: project.formation,
     names: project.names,
-    findings: project.findings.map(({ rule, message, path, line }) => ({ rule: rule.id, message, path, line })),
+    findings: project.findings.map(({ rule, severity, message, path, line }) => ({ rule: rule.id, severity, message, path, line })),
   };
   return doctor ? doctor.finish(known) : diagnoseProject(known);
 }
