@@ -15,6 +15,7 @@ import {
   calledFunction,
   definitionOf,
   dependenciesOf,
+  reachedFrom,
   resultsOf,
   resultsOfFunction,
   sameValue,
@@ -253,8 +254,13 @@ function fieldChangeTraceParts(route: string, key: Expr, value: Expr | undefined
  */
 function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly row: Expr | undefined })[] {
   // A clamped sum is one of several values.
-  const choices = e.kind === 'call' && /^(?:max|min)$/.test(e.name) ? e.args : branchEndsOf(e);
-  if (choices) return choices.flatMap((choice) => addendsOf(file, resolveUpToLoad(file, choice)));
+  const choicesOf = (at: Expr) => (at.kind === 'call' && /^(?:max|min)$/.test(at.name) ? at.args : (branchEndsOf(at) ?? []));
+  return [...reachedFrom([e], (at) => choicesOf(at).map((choice) => resolveUpToLoad(file, choice)))].flatMap((at) =>
+    operandsOfSum(file, at),
+  );
+}
+
+function operandsOfSum(file: FileFacts, e: Expr) {
   const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
   if (!isMoney && !(e.kind === 'binary' && /^[-+*/]$/.test(e.operator))) return [];
   return [...descendants(e)].flatMap((part) => {

@@ -1,7 +1,9 @@
 /** Which lost updates get an edit without a run, in code as Phoenix generates it. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { correctedExampleOf } from '../../../../../core/lint/explain';
 import { lint } from '../../../../../core/lint/linter';
+import { lostUpdateRemedies } from '../../../../support/lost-update-page';
 import { outcomeOfSuggestion, refusalText, suggestionContextOf } from '../../../../support/suggestions';
 
 const module = (name: string, body: string) => `defmodule Shop.${name} do\n${body}\nend\n`;
@@ -150,4 +152,12 @@ test('a lock is offered if the flag is read, tested and set under it', () => {
   assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
   assert.match(editsOf(fromGetter(`unless member.welcomed do\n${addBare}\nMembers.mark(member)\nend`))[0] ?? '', /FOR NO KEY UPDATE/);
   assert.deepEqual(editsOf(fromGetter(`Member.ensure_new!(member)\n${addBare}\nMembers.mark(member)`)), []);
+});
+
+test('the light bulb opens the page on a locking getter, and no remedy of the page is reported', () => {
+  const text = module('Wallets', lostUpdateRemedies);
+  const { path, options } = suggestionContextOf({ project: {} }, text);
+  const rule = options.rules.find(({ id }) => id === 'repo-read-modify-write') ?? assert.fail();
+  assert.match(correctedExampleOf(rule)?.good ?? '', /def lock_wallet!.*Repo\.transact\(fn ->\s+wallet = lock_wallet!/s);
+  assert.deepEqual(lint(options.context.project?.sources.at(path)?.facts() ?? assert.fail(), options).findings, []);
 });
