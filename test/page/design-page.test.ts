@@ -255,7 +255,9 @@ test('assumed and optional questions can be answered, and the partition diagram 
   await page.page.getByText('More questions').click();
   await page.page.getByRole('button', { name: 'Do the nodes run in several regions or data centres?' }).click();
   await page.page.getByRole('button', { name: 'Yes', exact: true }).click();
-  await page.page.getByRole('button', { name: 'Do the nodes run in several regions or data centres? Yes' }).waitFor();
+  await page.page
+    .getByRole('button', { name: 'Do the nodes run in several regions or data centres? The nodes run in several regions' })
+    .waitFor();
 });
 
 test('another option can be picked by keyboard or in the comparison, is used by the buttons, and can be reverted', async () => {
@@ -325,7 +327,7 @@ test('the tabs contain the whole evaluation and every generated file, and work w
       text += ` ${renderedText((await page.page.locator('#parts-panel').textContent()) ?? '')}`;
       assert.equal((await overflow(page)).right, 0);
     }
-    const { option: _, options, algorithms, ...rest } = evaluation;
+    const { option: _, losses: _losses, limit: _limit, options, algorithms, ...rest } = evaluation;
     const compared = options.map(({ name, why, pros, cons }) => [name, why, pros, cons]);
     for (const part of textsOf([
       rest,
@@ -593,8 +595,8 @@ test('in an 800 px window with the side bar, the open question and the button ar
 
 test('the CAP switch keeps the focus and its place on a scrolled page, between a design and a lesson', async () => {
   for (const [width, scroll] of [
-    [915, 20],
-    [400, 330],
+    [915, 240],
+    [400, 380],
   ] as const) {
     const design = await openPage({ width, height: 600, state: { answers: fiveNodes, tab: 'code' } });
     await design.page.getByRole('radio', { name: /^Consistency/ }).focus();

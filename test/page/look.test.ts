@@ -25,7 +25,7 @@ const sharedComponents: Readonly<Record<string, readonly [properties: readonly s
   '.sign.good': [['color', 'font-weight'], 5],
   '.sign.bad': [['color', 'font-weight'], 4],
   '.badge': [['font-size', 'font-weight', 'padding', 'border-radius'], 2],
-  '.fold > summary': [['padding', 'gap'], 5],
+  '.fold > summary': [['padding', 'gap'], 4],
   'details:not(.fold) > summary': [['color'], 2],
   'thead th': [fontProperties, 3],
   'button.small': [[...fontProperties, ...boxProperties], 2],

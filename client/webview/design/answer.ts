@@ -82,7 +82,7 @@ function actions(page: DecidedPage): TemplateResult {
   const { decision, selected, code, trial, ask } = page;
   const hasFiles = code.files.length > 0;
   const simulated = simulatedOptionOf(decision);
-  const standIn = html`<span class="note" title="The simulator has no model of this option.">(${simulated ? html`closest model: ${prose(simulated.name)}` : 'examples only'})</span>`;
+  const standIn = html`<span class="note" title="The simulator has no model of this option, and shows ${simulated ? `“${simulated.name.replaceAll('`', '')}”` : 'its examples'}.">(${simulated ? 'closest model' : 'examples only'})</span>`;
   const request = (type: 'create-files' | 'save' | 'simulate') => ({ type, answers: decision.situation });
   const button = (text: string, type: 'create-files' | 'save') =>
     html`<vscode-button ?secondary=${trial !== undefined} @click=${() => ask(request(type))}>${text}</vscode-button>`;

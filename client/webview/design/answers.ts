@@ -75,9 +75,12 @@ function isGiven(value: AnswerValue | undefined): value is AnswerValue {
 
 function chip(page: Page, question: Question): TemplateResult {
   const source = page.sources[question.id as QuestionId];
-  // The chip names only the file. Its label and the tab Options have the whole evidence.
+  // The chip names only the file. The tab Options has the whole evidence.
   const origin = source ? html`<em class="quiet">from ${prose(/`[^`]+\.[a-z]+`$/.exec(source)?.[0] ?? source)}</em>` : nothing;
-  return answerButton(page, question, html`<strong>${chipText(page, question)}</strong> ${origin}`);
+  const text = chipText(page, question);
+  const spoken = `${question.text} ${assumptionFor(page, question) === undefined ? '' : 'Assumed:'}`;
+  const label = text === question.text ? nothing : html`<span class="quiet-caption">${spoken}</span>`;
+  return answerButton(page, question, html`${label} <strong>${text}</strong> ${origin}`);
 }
 
 /** Words an answer so that it is clear without its question. */
@@ -97,8 +100,6 @@ function fullAnswerText(page: Page, question: Question): string {
 }
 
 function answerButton(page: Page, question: Question, content: TemplateResult): TemplateResult {
-  const source = page.sources[question.id as QuestionId];
-  const label = `${question.text} ${fullAnswerText(page, question)}${source ? `, from ${source.replaceAll('`', '')}` : ''}`;
   const otherwise = page.decision.assumed.find((one) => one.question === question.id)?.otherwise;
-  return html`<button type="button" id="answer-${question.id}" class="answered" aria-label=${label} title=${otherwise ?? question.text} @click=${() => page.open(question)}>${content}</button>`;
+  return html`<button type="button" id="answer-${question.id}" class="answered" title=${otherwise ?? question.text} @click=${() => page.open(question)}>${content}</button>`;
 }

@@ -61,7 +61,7 @@ function choiceFigure(answers: Answers, choice: CapAnswer, example?: Lesson['exa
 
 function figure(caption: string, alternative: string, content: TemplateResult): TemplateResult {
   return html`<div class="cut">
-    <div class="card frame" role="img" aria-label=${alternative}><p class="note">In a partition: ${caption}</p>${content}</div>
+    <div class="card frame" role="img" aria-label=${alternative}><p class="note">${caption}</p>${content}</div>
   </div>`;
 }
 

@@ -12,7 +12,8 @@ export function openQuestionView(page: Page): unknown {
   const { question, decision } = page;
   if (!question || question.id === 'kind') return nothing;
   const assumption = assumptionFor(page, question);
-  const { otherwise } = decision.assumed.find((one) => one.question === question.id) ?? {};
+  // Choices say in their details what they lead to.
+  const otherwise = !question.choices && decision.assumed.find((one) => one.question === question.id)?.otherwise;
   const card = html`<fieldset class="card question">
     <legend tabindex="-1">${question.text}</legend>
     <p class="note">${question.help}</p>
