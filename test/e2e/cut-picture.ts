@@ -30,7 +30,7 @@ export async function takeCutPicture(vsix: string, file: string): Promise<void> 
   process.env.ERL_EPMD_PORT = String(await freePort());
   const [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);
   try {
-    const workbench = workbenchOf(await newPage(browser, width, 320));
+    const workbench = workbenchOf(await newPage(browser, width, 310));
     await workbench.page.goto(pageAddress(server, { folder }), { waitUntil: 'commit' });
     const parts = await loseGuest(workbench, browser).catch(async (error) => {
       await workbench.picture('failed: cut picture');
