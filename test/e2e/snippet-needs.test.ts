@@ -119,20 +119,6 @@ step('Insert Snippet brings the offer too, and Discard changes nothing', async (
   assert.deepEqual(projectFiles(), before);
 });
 
-step('in config.exs, a snippet that reads the environment opens the preview for runtime.exs', async () => {
-  const settings = path.join(folder, 'config/config.exs');
-  writeFileSync(settings, 'import Config\n');
-  await workbench.open('config.exs');
-  await workbench.page.keyboard.press('Control+End');
-  await complete('libcluster-gos', 'libcluster-gossip');
-  await workbench.preview.getByText('The next deploy needs').filter({ hasText: 'CLUSTER_SECRET' }).first().waitFor();
-  await workbench.endPreview('Apply');
-  await waitForFileText('config/runtime.exs', 'Cluster.Strategy.Gossip');
-  await workbench.run('File: Save All');
-  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
-  assert.equal(readFileSync(settings, 'utf8'), 'import Config\n');
-});
-
 const umbrellaStep = story('snippet-needs in an umbrella', {
   settings: { 'files.autoSave': 'off' },
   viewport: { width: 1280, height: 800 },
@@ -162,6 +148,21 @@ umbrellaStep("a topology goes in the root's configuration, and asks which applic
   await waitForFileText('apps/web/lib/web/application.ex', 'Cluster.Supervisor');
   assert.doesNotMatch(await waitForFileText('apps/web/mix.exs', ':libcluster'), /:ra\b/);
   await lens('libcluster-topology').waitFor({ state: 'hidden' });
+});
+
+umbrellaStep('in config.exs, a snippet that reads the environment opens the preview for runtime.exs', async () => {
+  const settings = path.join(folder, 'config/config.exs');
+  const before = readFileSync(settings, 'utf8');
+  await workbench.open('config.exs');
+  await workbench.page.keyboard.press('Control+End');
+  await complete('libcluster-gos', 'libcluster-gossip');
+  await workbench.preview.getByText('The next deploy needs').filter({ hasText: 'CLUSTER_SECRET' }).first().waitFor();
+  await workbench.endPreview('Apply');
+  await waitForFileText('config/runtime.exs', 'Cluster.Strategy.Gossip');
+  await workbench.run('Notifications: Clear All Notifications');
+  await workbench.run('File: Save All');
+  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
+  assert.equal(readFileSync(settings, 'utf8'), before);
 });
 
 umbrellaStep('Insert a Snippet puts the cluster in the chosen application', async () => {
