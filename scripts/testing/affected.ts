@@ -56,6 +56,8 @@ const moduleOf = (path: string): string => path.replace(/\.ts$/, '');
 function readersOf(page: string, sources: Sources): readonly string[] {
   const folder = posix.dirname(page);
   const names = folder === '.' ? [`'${page}'`] : [`'${page}'`, `'${folder}'`, `\`${folder}/\${`];
+  // The product has the rules' pages built in, and shows them by id.
+  if (folder === 'docs/rules') names.push(posix.basename(page, '.md'), 'explain');
   return [...sources].filter(([file, text]) => file.startsWith('test/') && names.some((name) => text.includes(name))).map(([file]) => file);
 }
 

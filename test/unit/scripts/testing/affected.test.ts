@@ -27,13 +27,14 @@ test('a changed page selects only the tests that read it or its folder', () => {
     ['test/unit/links.test', "pagesIn('docs/lab')"],
     ['test/support/guide', "read('docs/lab/race.md')"],
     ['test/lab/guide.test', "import { guide } from '../support/guide';"],
-    ['test/cli/readme.test', "read('README.md')"],
+    ['test/cli/readme.test', "read('README.md'); hover('lost-update')"],
   ]);
   const all = ['unit/links', 'unit/other', 'lab/guide', 'cli/readme', 'acceptance/other'];
   const selected = (...changed: string[]) => all.filter((name) => affectedBy(changed, sources)(`test/${name}.test.ts`));
   assert.deepEqual(selected('docs/lab/race.md'), ['unit/links', 'lab/guide']);
   assert.deepEqual(selected('docs/lab/drill.md'), ['unit/links']);
   assert.deepEqual(selected('README.md'), ['cli/readme']);
+  assert.deepEqual(selected('docs/rules/lost-update.md'), ['cli/readme']);
   assert.deepEqual(selected('CHANGELOG.md'), []);
   // The wizard's texts are part of the product.
   assert.deepEqual(selected('design/decide/questions.md'), ['unit/links', 'unit/other', 'cli/readme', 'acceptance/other']);
