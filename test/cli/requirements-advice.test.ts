@@ -128,7 +128,7 @@ test('`--code` prints the decision, the files and the list in few words, with th
     const args = ['decide', ...flags.split(' '), '--code', '.', '--apply'];
     const { stdout, stderr } = await netsplit(args, { cwd: directory(t, base), env: { NETSPLIT_UNDER_MIX: '1' } });
     assertBrief(stdout + stderr);
-    assert.match(stdout, /^Decision: .*\n\nCost in a partition: /);
+    assert.match(stdout, /^Decision: .*\n\n(?:Score: .*Drawback: .*\n\n)?Cost in a partition: /);
     assert.doesNotMatch(stdout, /defmodule|Steps/);
     assert.match(
       stderr,

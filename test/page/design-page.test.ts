@@ -156,7 +156,7 @@ test('at full width and beside the chat, the first screen has the question, the 
   }
 });
 
-test('beside the chat, only the page scrolls, and no answer or label sticks out of its box', async () => {
+test('at full width and beside the chat, only the page scrolls, and no answer or label sticks out of its box', async () => {
   const page = await openPage({ width: 640, height: 690 });
   const faults = () =>
     page.page.evaluate(() => {
@@ -166,11 +166,17 @@ test('beside the chat, only the page scrolls, and no answer or label sticks out 
       const inner = [...document.querySelectorAll('main :not(.quiet-caption)')].filter(scrolls);
       return [...inner, ...[...boxes].filter((one) => one.scrollWidth > one.clientWidth + 1)].map(({ className }) => className);
     });
-  for (const { id: kind } of kindChoices)
-    for (const answers of [{ kind }, { kind, runs: ['postgres'], network: 'private' }]) {
-      await show(page, answers);
-      assert.deepEqual(await faults(), [], JSON.stringify(answers));
+  for (const [width, known] of [
+    [1440, { runs: ['postgres'], network: 'private' }],
+    [640, { runs: ['postgres'], network: 'private' }],
+    [640, {}],
+  ] as const) {
+    await page.page.setViewportSize({ width, height: 690 });
+    for (const { id: kind } of kindChoices) {
+      await show(page, { kind, ...known });
+      assert.deepEqual(await faults(), [], `${kind} at ${width}`);
     }
+  }
   await show(page, fiveNodes);
   await openTab(page, 'Code');
   assert.deepEqual(await faults(), []);
@@ -586,7 +592,7 @@ test('in an 800 px window with the side bar, the open question and the button ar
   for (const answers of [{ kind: 'cart' }, seats, fiveNodes]) {
     await show(design, answers);
     await design.picture(`design 450 question ${Object.keys(answers).length}`);
-    const [question, frame, side, actions] = await boxes(design, '.question, .frame, .side:first-child, .actions');
+    const [question, frame, side, actions] = await boxes(design, '.question, .frame, .side:first-child > strong, .actions');
     assert.ok(question!.bottom <= actions!.top && actions!.bottom <= editorSize.height, JSON.stringify(answers));
     assert.ok(side!.left - frame!.left >= 8);
     assert.equal((await overflow(design)).right, 0);
