@@ -168,7 +168,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     support,
     pages: support.options.pages ?? place.pages,
     onOutdated: (uri) => fileChanged(uri) && diagnostics.refresh(),
-    projectStatusOf: (root): ProjectStatus | undefined => diagnostics.workspace.statusOf(root),
+    projectStatusOf: (root): Promise<ProjectStatus | undefined> => diagnostics.workspace.statusOf(root),
     log,
   });
   const { diagnose, lintInPass, toDiagnostics } = answers;

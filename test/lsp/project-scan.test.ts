@@ -199,6 +199,15 @@ test('the status says when maxFiles or a failed rule cut the scan short', async 
   await editor.logged(/failed on .*vote\.ex.*a bug in the rule/);
 });
 
+test('turning the check off withdraws the offer of workspace diagnostics and the status', async (t) => {
+  const { editor, status } = await scanned(t, folderWith(t, shop));
+  editor.settings = { workspaceDiagnostics: 'off' };
+  await editor.connection.sendNotification('workspace/didChangeConfiguration', { settings: null });
+  while (!editor.registrations.some(({ registerOptions }) => registerOptions?.workspaceDiagnostics === false))
+    await editor.registeredNext();
+  assert.equal(await status('mix.exs'), undefined);
+});
+
 test('Check All Files adds the infos of closed files', async (t) => {
   const { editor, problems, listed, status } = await scanned(t, folderWith(t, shop));
   await Promise.all([editor.connection.sendRequest(lintWorkspace, {}), problems.pull()]);

@@ -2,6 +2,8 @@
 import { type CancellationToken, type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver';
 import { URI } from 'vscode-uri';
 import { textOf } from '../../../core/workspace/files';
+import { pathWithin } from '../../../core/workspace/places';
+import type { ProjectStatus } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
 import type { ShownFile } from '../document/hide-baseline';
 import type { DocumentHandlers } from '../document/requests';
@@ -70,4 +72,12 @@ export async function* scanFiles(uris: Iterable<string>, scan: ScanControl, opti
   const merged = mergeSharedFaults([...sharing.keys()]);
   for (const [linted, scanned] of sharing)
     yield { ...scanned, whileClosed: toDiagnostics(scanned.uri, merged.get(linted) ?? linted).filter(isErrorOrWarning) };
+}
+
+/** Counts what a brief scan has found in the project at `root`. */
+export function statusBelow(root: string, all: readonly ScannedFile[], state: ProjectStatus['state']): ProjectStatus {
+  const own = all.filter(({ file }) => pathWithin(root, file) !== undefined);
+  const listed = own.flatMap(({ whileClosed }) => whileClosed);
+  const errors = listed.filter(({ severity }) => severity === DiagnosticSeverity.Error).length;
+  return { state, files: own.length, errors, warnings: listed.length - errors, unfinished: own.filter((file) => file.isUnfinished).length };
 }

@@ -4,7 +4,6 @@ import {
   CancellationTokenSource,
   type Connection,
   type Diagnostic,
-  DiagnosticSeverity,
   type ProgressToken,
   type ResultProgressReporter,
   type WorkDoneProgressReporter,
@@ -15,15 +14,15 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
-import { pathWithin } from '../../../core/workspace/places';
 import type { ProjectStatus, WorkspaceSummary } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
 import { createFileProgress } from '../protocol/file-progress';
 import { logRejection } from '../protocol/logged-failures';
 import { normalizedPathOf } from '../protocol/uris';
+import { createHolds, type Holds } from './holds';
 import { createReportCache } from './result-ids';
-import { type ScanControl, type ScannedFile, type ScanOptions, scanFiles } from './scan';
+import { type ScanControl, type ScannedFile, type ScanOptions, scanFiles, statusBelow } from './scan';
 
 /** The number of file reports in one partial result. */
 const reportBatchSize = 20;
@@ -33,7 +32,7 @@ const progressDelayMs = 500;
 
 const progressTitle = 'Netsplit: linting the workspace';
 
-export interface WorkspaceDiagnostics {
+export interface WorkspaceDiagnostics extends Pick<Holds, 'yieldTo' | 'pause'> {
   pull(
     params: WorkspaceDiagnosticParams,
     token: CancellationToken,
@@ -45,10 +44,6 @@ export interface WorkspaceDiagnostics {
   files(): readonly string[];
   /** Marks the results as stale, and wakes any waiting pull. */
   invalidate(): void;
-  /** Holds back the scans of the scope `project` until `work` has ended, because open files come first. Returns `work`. */
-  yieldTo<Result>(work: Promise<Result>): Promise<Result>;
-  /** Like `yieldTo`, for a number of milliseconds. */
-  pause(ms: number): void;
   /** Starts a scan if the open documents have changed which projects are covered. */
   followRoots(): Promise<void>;
   /** Reports a closed file again without linting: a client keeps or drops what the open document had. */
@@ -56,7 +51,7 @@ export interface WorkspaceDiagnostics {
   /** Sets whether a tab shows an open document. Without one, its file is reported as a closed one. */
   setTab(uri: string, hasTab: boolean): void;
   /** Undefined unless a scan of the scope `project` covers the project at `root`. */
-  statusOf(root: string): ProjectStatus | undefined;
+  statusOf(root: string): Promise<ProjectStatus | undefined>;
   /** What the last scan found in a file; nothing if that scan is stale. */
   diagnosticsOf(uri: string): readonly Diagnostic[];
   /** Releases all pending requests. */
@@ -105,9 +100,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
   const unconfirmed = new Set<string>();
   /** The documents that are still open, although no tab shows them. */
   const hidden = new WeakSet<TextDocument>();
-  /** The requests and timers that hold back a scan. */
-  const holds = new Set<Promise<unknown>>();
-  const pauses = new Set<ReturnType<typeof setTimeout>>();
+  const holds = createHolds(wake);
   const statuses = new Map<string, ProjectStatus>();
 
   const resultOf = (uri: string): ScannedFile | undefined => results.get(normalizedPathOf(URI.parse(uri)));
@@ -157,7 +150,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
 
   /** Resolves when a scan may go on. Only the scope `project` waits, since the user has not asked for its scans. */
   async function untilIdle(token: CancellationToken): Promise<void> {
-    while ((await workspaceFiles.scope()) === 'project' && holds.size + pauses.size > 0 && !stopped && !token.isCancellationRequested)
+    while ((await workspaceFiles.scope()) === 'project' && holds.isHeld() && !stopped && !token.isCancellationRequested)
       await nextWake(token);
   }
 
@@ -264,14 +257,8 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
 
   return {
     invalidate: touched,
-    yieldTo(work) {
-      holds.add(work);
-      return work.finally(() => holds.delete(work) && wake());
-    },
-    pause(ms) {
-      const timer = setTimeout(() => pauses.delete(timer) && wake(), ms);
-      pauses.add(timer);
-    },
+    yieldTo: holds.yieldTo,
+    pause: holds.pause,
     followRoots,
     async closed(uri) {
       await followRoots();
@@ -283,7 +270,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
       const document = files.document(normalizedPathOf(URI.parse(uri)));
       if (document) hidden[hasTab ? 'delete' : 'add'](document);
     },
-    statusOf: (root) => statuses.get(root),
+    statusOf: async (root) => ((await workspaceFiles.scope()) === 'project' ? statuses.get(root) : undefined),
     diagnosticsOf: (uri) => (scanned === generation ? (resultOf(uri)?.whileClosed ?? []) : []),
     async pull({ previousResultIds }, token, progress) {
       // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
@@ -323,17 +310,10 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
     },
     stop() {
       stopped = true;
-      for (const timer of pauses) clearTimeout(timer);
+      holds.stop();
       running?.cancel();
       wake();
       for (const { answer } of asked) answer({ files: 0, findings: 0, ended: 'cancelled' });
     },
   };
-}
-
-function statusBelow(root: string, all: readonly ScannedFile[], state: ProjectStatus['state']): ProjectStatus {
-  const own = all.filter(({ file }) => pathWithin(root, file) !== undefined);
-  const listed = own.flatMap(({ whileClosed }) => whileClosed);
-  const errors = listed.filter(({ severity }) => severity === DiagnosticSeverity.Error).length;
-  return { state, files: own.length, errors, warnings: listed.length - errors, unfinished: own.filter((file) => file.isUnfinished).length };
 }

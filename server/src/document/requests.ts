@@ -79,7 +79,7 @@ export interface DocumentHandlerOptions {
   readonly pages: string | undefined;
   /** Called with a file that has changed without an event. */
   onOutdated(uri: string): void;
-  projectStatusOf(root: string): ProjectStatus | undefined;
+  projectStatusOf(root: string): Promise<ProjectStatus | undefined>;
   log(message: string): void;
 }
 
@@ -290,7 +290,7 @@ export function createDocumentHandlers({
       const isPending = document && !why && (version === undefined || (version !== document.version && editor.run !== 'onSave'));
       const problem =
         document && !why && !isPending && isLintableDocument(document) ? linting.problemOf(settings, document.getText()) : undefined;
-      const project = root === undefined ? undefined : projectStatusOf(root);
+      const project = root === undefined ? undefined : await projectStatusOf(root);
       return {
         ...(project && { project }),
         ...(problem && { problem }),
