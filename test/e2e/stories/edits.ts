@@ -135,6 +135,7 @@ step('findings with one cause are grouped as one problem, and a secondary locati
   await workbench.run('View: Close All Editors');
   await workbench.open('zones.ex');
   await workbench.run('Problems: Focus on Problems View');
+  await workbench.filterProblems('zones.ex');
   await problem('Also in 2 more places').waitFor();
   assert.equal(await problem('Startup order race').count(), 1);
   await workbench.picture('one cause');
@@ -155,10 +156,12 @@ step('suppressing the first location of a group makes the remaining one the prob
 });
 
 step('all findings of a rule in a file are fixed at once, from any of them', async () => {
+  await workbench.filterProblems('seats.ex');
   await workbench.open('seats.ex');
   await problem('Lost update').nth(1).waitFor();
   await goTo(seats, 'insert(:seats, {show, left +');
   await workbench.quickFix('Fix all');
   await problem('Lost update').first().waitFor({ state: 'detached' });
   assert.equal(await workbench.line(':ets.update_counter').count(), 2);
+  await workbench.filterProblems('');
 });

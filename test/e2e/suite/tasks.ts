@@ -46,11 +46,12 @@ suite('Tasks', () => {
   });
 });
 
-/** Returns the file's diagnostics as sorted "LINE:COLUMN SEVERITY RULE" strings, 1-based. */
+/** Returns the task's diagnostics as sorted "LINE:COLUMN SEVERITY RULE" strings, 1-based. The server's have a link as their code. */
 function problems(uri: Uri): readonly string[] {
   const severities = ['error', 'warning', 'info', 'hint'];
   return languages
     .getDiagnostics(fileAt(uri.path))
+    .filter(({ code }) => typeof code === 'string')
     .map(({ range: { start }, severity, code }) => `${start.line + 1}:${start.character + 1} ${severities[severity]} ${code}`)
     .sort();
 }
