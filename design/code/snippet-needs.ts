@@ -84,8 +84,9 @@ export function snippetOffers(
   const isSetUp = ({ files, folder }: SnippetOffer) => files.every(({ path }) => path === pathFrom(folder));
   const settled = found.map((match) => applications.map((one) => offerOf([match], one)).find(isSetUp));
   const open = found.filter((_match, index) => !settled[index]);
-  if (open.length > 0) return applications.map((one) => offerOf(open, one));
-  return settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : [])).slice(0, 1);
+  const withSteps = settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : []));
+  const offers = open.length > 0 ? applications.map((one) => offerOf(open, one)) : withSteps.slice(0, 1);
+  return offers.map((offer) => ({ ...offer, notes: [...new Set([offer, ...withSteps].flatMap(({ notes }) => notes))] }));
 }
 
 /** Both arguments are relative to the project. */
