@@ -19,6 +19,7 @@ unformatted =
   end
 
 System.put_env("CLUSTER_DNS", "my-app.internal")
+System.put_env("CLUSTER_SECRET", "secret")
 for name <- ~w(RA_DATA_DIR KHEPRI_DATA_DIR MNESIA_DIR), do: System.put_env(name, "/data")
 System.put_env("CLUSTER_NODES", "a@host,b@host,c@host")
 System.put_env("NODE_IP", "127.0.0.1")
