@@ -46,9 +46,9 @@ export function extendInstance({ name = 'Oban', config, inline }: ObanInstance, 
   ];
   for (const { place, code } of sources) draft.note('code', ...turnedOffNotes(place, code, job));
   const options = sources.map(({ code }) => code).join('\n');
-  // A `false` in dev.exs says nothing about production.
-  const isOff = (option: string) => sources.some(({ place, code }) => !place.endsWith('/dev.exs') && isFalseIn(code, option));
-  const missing = missingNeeds(job, options).filter((need) => need === 'queue' || !isOff(need));
+  // Elsewhere, a `false` may apply to some nodes only, and the others still need Lifeline.
+  const isLifelineOff = sources.some(({ place, code }) => /\/(?:config|prod)\.exs$/.test(place) && isFalseIn(code, 'lifeline'));
+  const missing = missingNeeds(job, options).filter((need) => need !== 'lifeline' || !isLifelineOff);
   // Queue and plugin lists in code are not merged with configured ones, so extending the configuration would not work.
   const hasLists = /\b(?:queues|plugins|crontab|cron|lifeline):|:(?:queues|plugins|cron|lifeline)\b/.test(inline);
   const canEdit = settings.length > 0 && !hasLists;
@@ -117,8 +117,9 @@ function isLiteral({ path, options, value }: Setting, target: InstallTarget): bo
 }
 
 function addPlugin(config: ObanInstance['config'], entry: string, target: InstallTarget): boolean {
-  if (!takesServiceKeys(target)) return addToLists(config, 'plugins', entry, true, target);
-  for (const setting of baseSettingsOf(config, 'plugins', target)) addOption(setting, asServiceKeys(entry), target);
+  const settings = takesServiceKeys(target) ? baseSettingsOf(config, 'plugins', target) : [];
+  if (settings.length === 0) return addToLists(config, 'plugins', entry, true, target);
+  for (const setting of settings) addOption(setting, asServiceKeys(entry), target);
   return true;
 }
 

@@ -89,6 +89,26 @@ test('a `false` is never changed or overridden, and a step says what it costs', 
   assert.match(edited['config/config.exs'] ?? '', /Lifeline[\s\S]*Cron/);
 });
 
+test('where a `false` applies to some nodes or environments only, the others get the cron entry, or a step names it', async () => {
+  const base = (options: string) => ({ 'config/config.exs': config(`repo: Shop.Repo, queues: [default: 5]${options}`), ...lock('2.24.3') });
+  const onWebNodes = (options: string) => ({
+    'config/runtime.exs': `import Config\n\nif System.get_env("ROLE") == "web" do\n  config :shop, Oban, ${options}\nend\n`,
+  });
+  const listed = await generate(project({ ...base(', cron: [crontab: []]'), ...onWebNodes('cron: false') }));
+  assert.deepEqual(Object.keys(listed.edited), ['config/config.exs']);
+  assert.ok(listed.edited['config/config.exs']?.includes(entry));
+
+  const unlisted = await generate(project({ ...base(''), ...onWebNodes('cron: false, lifeline: false') }));
+  assert.deepEqual(unlisted.edited, {});
+  assert.match(unlisted.notes, /Make sure that it has Lifeline, .* in its crontab/);
+
+  const inProduction = await generate(
+    project({ ...base(', plugins: false'), 'config/prod.exs': config('plugins: [Oban.Plugins.Pruner]') }),
+  );
+  assert.deepEqual(Object.keys(inProduction.edited), ['config/prod.exs']);
+  assert.match(inProduction.edited['config/prod.exs'] ?? '', /Lifeline[\s\S]*Shop\.Mail/);
+});
+
 test('the keys of Oban 2.24 are written only if the project is known to have it', async () => {
   const keys = `lifeline: [rescue_after: :timer.minutes(30)],\n`;
   const unused = { 'config/config.exs': 'import Config\n' };
