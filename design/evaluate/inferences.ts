@@ -41,5 +41,5 @@ function reversalOf({ situation, chosen, nothingFits }: Decision, { keeps }: Opt
   if (isSavedWithout([]) || !isSavedWithout(answered)) return [];
   const sufficient = answered.filter((id) => !isSavedWithout(answered.filter((other) => other !== id)));
   const causes = (sufficient.length > 0 ? sufficient : answered).map((id) => clauseOf(id, given[id]));
-  return [`Because ${joinWithAnd(causes)}, the nodes keep the data in memory: it is no longer assumed to survive a deploy.`];
+  return [`Because ${joinWithAnd(causes)}, this design ranks above one that saves the data. That assumes that a deploy may lose it.`];
 }

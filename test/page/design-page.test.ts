@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isToExtension, type SerializedProjectFacts } from '../../client/webview/messages';
 import { rewordForEditor } from '../../client/webview/wording';
-import { decide } from '../../design/decide/decide';
+import { decide, rivalIn } from '../../design/decide/decide';
 import { kindChoices } from '../../design/decide/kind-search';
 import { situationFromProject } from '../../design/decide/project';
 import { shortlist } from '../../design/decide/shortlist';
@@ -113,7 +113,7 @@ test('with forced colours, the picked option and the side that accepts writes re
   await page.picture('design forced colours');
 });
 
-test('for every kind, the part above the tabs has the decision, each loss, caution and the limit, and no score or chart', async () => {
+test('for every kind, the part above the tabs has the decision, its reason and runner-up, each loss, caution and the limit, and no score or chart', async () => {
   const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
     for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }, { kind, partition: 'continue' }]) {
@@ -123,7 +123,8 @@ test('for every kind, the part above the tabs has the decision, each loss, cauti
       const { guarantee } = selected;
       const text = renderedText((await page.page.locator('.design > :not(.parts)').allInnerTexts()).join(' '));
       const lesson = decision.nothingFits?.lesson;
-      const warnings = [capLabel(guarantee), selected.drawback, evaluation.limit, ...inferences];
+      const runnerUp = decision.chosen ? undefined : rivalIn(decision);
+      const warnings = [capLabel(guarantee), selected.why, runnerUp && `Runner-up: ${runnerUp.name}`, evaluation.limit, ...inferences];
       for (const part of [selected.sentence, ...(decision.nothingFits ? [lesson?.reason] : warnings)])
         assert.ok(text.includes(renderedText(rewordForEditor(part ?? ''))), `${name}: ${part}`);
       assert.equal((await overflow(page)).right, 0, name);
@@ -194,7 +195,7 @@ test('an assumption that risks data stays in sight while another question is ope
   await page.keyboard.type('50\n');
   await page.locator('.chips').getByText('50 changes a second').waitFor();
   await show(design, { kind: 'counter', runs: ['postgres'], regions: true });
-  await page.locator('.verdict .caution').getByText('no longer assumed to survive a deploy').waitFor();
+  await page.locator('.verdict .caution').getByText('assumes that a deploy may lose it').waitFor();
 });
 
 test('the trade-off plot positions each shortlisted option correctly, without overlapping labels down to 320 px', async () => {
@@ -572,7 +573,7 @@ test('the CAP question is visible from the start, and changing its answer replac
   await design.page.getByRole('radio', { name: /^Consistency/, checked: true }).waitFor();
   await design.page.getByText('It goes on').click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);
-  assert.match(await design.page.locator('.verdict .caution').innerText(), /no longer assumed to survive/);
+  assert.match(await design.page.locator('.verdict .caution').innerText(), /assumes that a deploy may lose it/);
   assert.match(await design.page.locator('.losses li').first().innerText(), /^Everything, if all nodes stop/);
   await show(design, { kind: 'ids' });
   assert.equal(await design.page.locator('.cap-switch').count(), 0);

@@ -42,15 +42,11 @@ export function answerView(page: DecidedPage): AnswerParts {
   };
 }
 
-/** While a question is open, only what speaks against the option is shown. The scope says what an offline client must do itself. */
-function reasons({ decision, selected, question, answers }: DecidedPage): TemplateResult | typeof nothing {
-  const runnerUp = question || decision.chosen ? undefined : rivalIn(decision);
-  const sentences = [
-    question ? selected.drawback : selected.why,
-    answers.offline && selected.guarantee.scope,
-    runnerUp && `Runner-up: ${runnerUp.name}.`,
-  ].filter(Boolean);
-  return sentences.length > 0 ? html`<p>${prose(sentences.join(' '))}</p>` : nothing;
+/** The scope says what an offline client must do itself. */
+function reasons({ decision, selected, answers }: DecidedPage): TemplateResult {
+  const runnerUp = decision.chosen ? undefined : rivalIn(decision);
+  const sentences = [selected.why, answers.offline && selected.guarantee.scope, runnerUp && `Runner-up: ${runnerUp.name}.`];
+  return html`<p>${prose(sentences.filter(Boolean).join(' '))}</p>`;
 }
 
 function isRecommended({ decision, selected, recommended }: DecidedPage): boolean {

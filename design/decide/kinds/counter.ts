@@ -18,7 +18,7 @@ export const counter = kindFrom(page, {
     'counters-per-node': [9, 'No count waits for another node, and a sum is cheap.'],
     batches: [
       8,
-      'Counted in memory and added to a row every few seconds, so the total survives a deploy.',
+      'Counted in memory and added to a row every few seconds, so the total survives a deploy. A crash loses the last seconds.',
       {
         without: {},
         partition: { ...batches.partition, heal: 'Each node adds what it has counted meanwhile.' },

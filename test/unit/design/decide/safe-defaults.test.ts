@@ -13,7 +13,7 @@ import { type Report, reportOf } from '../../../../design/show/report';
 const withPostgres: Situation = { runs: ['postgres'], network: 'private' };
 const reportFor = (answers: Situation): Report => reportOf(decide(answers, withPostgres), { dependencies: [], files: new Map() });
 const best = (answers: Situation) => decide(answers, withPostgres).recommended?.option;
-const reversalIn = (answers: Situation) => reportFor(answers).inferences.find((text) => text.includes('no longer assumed to survive'));
+const reversalIn = (answers: Situation) => reportFor(answers).inferences.find((text) => text.includes('assumes that a deploy may lose it'));
 
 /** The decision after each answer on every path of questions. A user may stop at any of them. */
 function decisionsFrom(given: Situation): readonly Decision[] {
@@ -64,22 +64,29 @@ test('a counter is saved beside a SQL database, processes with timers keep their
   assert.equal(best({ kind: 'leader', alone: true }), 'every-node');
 });
 
+test('the answer for a saved counter says what a crash loses, also where it has no code', () => {
+  for (const database of ['PostgreSQL', 'MySQL'] as const) {
+    const report = reportOf(decide({ kind: 'counter' }, withPostgres), { dependencies: [], files: new Map(), database });
+    assert.match(answerMarkdown(report), /survives a deploy\. A crash loses the last seconds/, database);
+  }
+});
+
 test('offline use, availability, merging, regions and a pinned process keep their design, and the reversal is stated', () => {
   const cases: readonly (readonly [Situation, OptionId, RegExp])[] = [
-    [{ kind: 'cart', offline: true }, 'delta-crdt', /^Because people write while disconnected, the/],
-    [{ kind: 'cart', offline: true, regions: false }, 'delta-crdt', /^Because people write while disconnected, the/],
+    [{ kind: 'cart', offline: true }, 'delta-crdt', /^Because people write while disconnected, this design/],
+    [{ kind: 'cart', offline: true, regions: false }, 'delta-crdt', /^Because people write while disconnected, this design/],
     [{ kind: 'counter', offline: true }, 'counters-per-node', /disconnected/],
     [{ kind: 'counter', partition: 'continue' }, 'counters-per-node', /cut off goes on/],
     [{ kind: 'counter', twice: 'merges', regions: true }, 'counters-per-node', /must continue and the nodes run in several regions/],
-    [{ kind: 'entity', lives: 'pinned' }, 'syn', /^Because processes must stay where they started, the/],
+    [{ kind: 'entity', lives: 'pinned' }, 'syn', /^Because processes must stay where they started, this design/],
     [{ kind: 'entity', lives: 'always', partition: 'continue' }, 'hash-ring', /cut off goes on/],
-    [{ kind: 'entity', lives: 'always', regions: true }, 'hash-ring', /^Because the nodes run in several regions, the/],
+    [{ kind: 'entity', lives: 'always', regions: true }, 'hash-ring', /^Because the nodes run in several regions, this design/],
     [{ kind: 'messaging', partition: 'continue' }, 'pubsub', /cut off goes on/],
   ];
   for (const [answers, option, reversal] of cases) {
     assert.equal(best(answers), option, JSON.stringify(answers));
     assert.match(reversalIn(answers) ?? '', reversal, JSON.stringify(answers));
-    assert.match(answerMarkdown(reportFor(answers)), /no longer assumed to survive/);
+    assert.match(answerMarkdown(reportFor(answers)), /assumes that a deploy may lose it/);
   }
   for (const answers of [
     { kind: 'cart', offline: true, survives: false },
