@@ -23,6 +23,11 @@ export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
+export const changesetModule = 'Ecto.Changeset';
+
+/** Matches the functions that return a new struct, without a changeset. */
+export const structBuilders = /^(?:Kernel\.struct!?|(?:Ecto|\?)\.build_assoc)$/;
+
 /** The functions of `Ecto.Changeset` that extend the changeset of their first argument, and cannot add a unique constraint. */
 export const changesetSteps: readonly string[] = [
   ...'cast cast_assoc cast_embed change put_change put_assoc put_embed force_change update_change delete_change'.split(' '),

@@ -45,7 +45,7 @@ export const retiredRules: readonly RetiredRule[] = [
   },
   {
     id: 'job-inserted-at-every-boot',
-    summary: 'Every node inserts the same Oban job at startup.',
+    summary: 'Every node inserts the same background job at startup.',
     category: 'consistency',
     reason:
       'None of its findings in real projects needed a change, and its advice could drop a job that each start needs. No rule replaces it.',

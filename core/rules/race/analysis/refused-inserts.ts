@@ -7,7 +7,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { callsIn, type FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../../elixir/ir';
-import { changesetSteps } from '../../../libraries/ecto';
+import { changesetModule, changesetSteps, structBuilders } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
 import { repoInsertPattern } from './repo-conditional-inserts';
 
@@ -23,8 +23,7 @@ export function lacksUniqueConstraint(code: Code, file: FileFacts, insert: Call)
 /** The path that asks for the changesets which a call inserts, instead of its result. */
 const insertsPath = 'inserts';
 
-const isStruct = (e: Expr): boolean =>
-  (e.kind === 'map' && e.struct !== undefined) || /^(?:Kernel\.struct!?|(?:Ecto|\?)\.build_assoc)$/.test(calledName(e));
+const isStruct = (e: Expr): boolean => (e.kind === 'map' && e.struct !== undefined) || structBuilders.test(calledName(e));
 
 const changesetFlow = defineFlow<'struct' | 'constraint'>('inserted changesets', {
   crosses: ['result', 'caller'],
@@ -36,7 +35,7 @@ const changesetFlow = defineFlow<'struct' | 'constraint'>('inserted changesets',
     if (e.kind !== 'call') return undefined;
     if (part === insertsPath) return isRepoCall(e) ? withPath(/^insert!?$/.test(e.name) ? [e.args[0]] : [], []) : undefined;
     // An imported function has no module in a file with `use`.
-    return (e.module === 'Ecto.Changeset' || (e.local && !e.module)) && changesetSteps.includes(e.name)
+    return (e.module === changesetModule || (e.local && !e.module)) && changesetSteps.includes(e.name)
       ? withPath([e.args[0]], [])
       : undefined;
   },

@@ -8,7 +8,7 @@ import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/cal
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { conditionsOf, statementsBefore, testedValuesIn, testOutcomesAt } from '../../../analysis/values/control-dependence';
-import { dependenciesOf, inputsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { dependenciesOf, inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { patternAround, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, functionClauseOf } from '../../../elixir/facts';
@@ -26,37 +26,44 @@ export interface Flag {
   readonly test: Expr;
 }
 
+/** The tests and the calls on one path to an update, in its function and in the callers that were followed so far. */
+interface Step {
+  readonly flags: readonly Flag[];
+  readonly calls: readonly (readonly [Call, FileFacts])[];
+}
+
 /**
- * Whether a field is tested on the way to `e`, and set by the same function or by a caller. `isCovered` says whether the edit makes the
- * test and the call that sets the field atomic. `below` has the flags of the function that `e` calls.
+ * Whether a field is tested on the way to `e`, and set on the same path, by its function or by a caller. `isCovered` says whether the edit
+ * makes the test and the call that sets the field atomic.
  */
 export function followsStaleFlag(
   code: Code,
   [e, file]: ExprInFile,
   isCovered: (flag: Flag, setter: Call) => boolean,
-  below: readonly Flag[] = [],
+  below?: Step,
   hops = maxCallDepth,
 ): boolean {
   const clause = functionClauseOf(file, e);
   if (!clause) return false;
-  const own = testsBefore(file, e).flatMap((part) => fieldsTestedBy(code, file, part).map((field) => ({ field, test: part[0] })));
-  const sets = (call: Call) => (flag: Flag) => fieldsSetBy(code, file, call).has(flag.field) && !isCovered(flag, call);
-  if (callsIn(file, clause).some((call) => own.some(sets(call)) || (call !== e && below.some(sets(call))))) return true;
+  const own = testsBefore(code, file, e).flatMap((part) => fieldsTestedBy(code, file, part).map((field) => ({ field, test: part[0] })));
+  // In a caller, `below` stands for the call itself, without the branches that the update excludes.
+  const onPath = callsIn(file, clause).filter((call) => (call === e ? !below : precedes(file, call, e) || precedes(file, e, call)));
+  const flags = [...(below?.flags ?? []), ...own];
+  const calls = [...(below?.calls ?? []), ...onPath.map((call) => [call, file] as const)];
+  if (flags.some((flag) => calls.some(([call, home]) => fieldsSetBy(code, home, call).has(flag.field) && !isCovered(flag, call))))
+    return true;
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
-  return callers.some((use) => followsStaleFlag(code, use, isCovered, [...below, ...own], hops - 1));
+  return callers.some((use) => followsStaleFlag(code, use, isCovered, { flags, calls }, hops - 1));
 }
 
-/** The values that decide whether `e` runs. An earlier call or match counts, since it may raise. */
-const testsBefore = (file: FileFacts, e: Expr): readonly ValuePart[] => [
-  ...conditionsOf(file, e),
-  ...testOutcomesAt(file, e).map(([test]): ValuePart => [test, []]),
-  ...withPath(
-    statementsBefore(file, e).map((at) =>
-      at.kind === 'match' ? testedValuesIn(at.pattern)[0] && at.value : at.kind === 'call' ? at : undefined,
-    ),
-    [],
-  ),
-];
+/** The values that decide whether `e` runs. An earlier match, or call of a project function, counts because it may raise. */
+function testsBefore(code: Code, file: FileFacts, e: Expr): readonly ValuePart[] {
+  const assertions = statementsBefore(file, e).flatMap((at) => {
+    if (at.kind === 'match') return testedValuesIn(at.pattern).length > 0 ? at.value : [];
+    return at.kind === 'call' && bodiesCalledBy(code, file, at).length > 0 ? at : [];
+  });
+  return [...conditionsOf(file, e), ...withPath([...testOutcomesAt(file, e).map(([test]) => test), ...assertions], [])];
+}
 
 /** The fields that decide a test: in its patterns, in the project functions that it calls, and in what was assigned to a tested assign. */
 function fieldsTestedBy(code: Code, start: FileFacts, [test, path]: ValuePart): readonly string[] {

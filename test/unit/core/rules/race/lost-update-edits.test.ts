@@ -125,6 +125,13 @@ test('a flag that the step does not set withholds no edit', () => {
       assert.notDeepEqual(editsOf(fromAssigns(behind(step))), [], behind(step));
 });
 
+test('a flag that only another branch sets withholds no edit, as with a count of failed attempts', () => {
+  const attempt = (failed: string) => `cond do\nmember.welcomed -> :ok\nid == "secret" -> Members.mark(member)\ntrue -> ${failed}\nend`;
+  assert.notDeepEqual(editsOf(fromAssigns(attempt(addBare))), []);
+  const helper = `defp count(member, id) do\nif id == "" do\nMembers.mark(member)\nelse\n${addBare}\nend\nend`;
+  assert.notDeepEqual(editsOf(fromAssigns(attempt('count(member, id)'), helper)), []);
+});
+
 test('the flag may be tested or set by a caller, or belong to another struct', () => {
   const grant = (head: string, body: string) => `defp grant(${head}) do\n${body}\nend`;
   for (const code of [
