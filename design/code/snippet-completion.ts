@@ -5,6 +5,7 @@
 import { createMatcher } from '../../core/text/globs';
 import { isConfiguration, isListItem, type Snippet } from './snippets';
 import { maskLiterals } from './source';
+import type { ProjectFacts } from './types';
 
 /** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
 const bareTriggerWords: readonly string[] = ['ra', 'libcluster'];
@@ -73,8 +74,11 @@ export const isOfferedIn = (snippet: Snippet, path: string | undefined): boolean
   belongsIn(snippet, path) || readsBuildEnvironment(snippet, path);
 
 /** Whether the snippet reads environment variables, and the file is configuration that a release evaluates in its build. */
-export const readsBuildEnvironment = (snippet: Snippet, path: string | undefined): boolean =>
-  isConfiguration(snippet) && /(?:^|\/)config\/[^/]+\.exs$/.test(path ?? '') && !belongsIn(snippet, path);
+export function readsBuildEnvironment(snippet: Snippet, path = '', project?: ProjectFacts): boolean {
+  const runtime = project?.runtimeConfigPath;
+  if (runtime && `/${path}`.endsWith(`/${runtime.replace(/^(?:\.\.\/)+/, '')}`)) return false;
+  return isConfiguration(snippet) && /(?:^|\/)config\/[^/]+\.exs$/.test(path) && !belongsIn(snippet, path);
+}
 
 /** Whether the snippet works in a file. */
 export function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined): boolean {

@@ -149,7 +149,7 @@ function needsOf(
 }
 
 function warningsFor(match: SnippetMatch, { path, text }: SnippetDocument, project: ProjectFacts): readonly string[] {
-  if (!readsBuildEnvironment(match.snippet, path)) return topologyWarnings(match, text, project);
+  if (!readsBuildEnvironment(match.snippet, path, project)) return topologyWarnings(match, text, project);
   const runtime = runtimeConfigOf(project).replace(/^(?:\.\.\/)+/, '');
   return [`Move \`${match.snippet.prefix}\` to \`${runtime}\`. In this file, a release gets the environment variables of its build.`];
 }

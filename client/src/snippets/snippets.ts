@@ -62,7 +62,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
         filterText: hasHyphen ? snippet.prefix : typed,
         sortText: String(rank).padStart(3, '0'),
         preselect: hasHyphen,
-        ...(readsBuildEnvironment(snippet, document.uri.path) && asPreview(snippet, root)),
+        ...(readsBuildEnvironment(snippet, document.uri.path, project) && asPreview(snippet, root)),
       }),
     );
     return { items, isIncomplete: hasHyphen };

@@ -293,6 +293,15 @@ test('a snippet that was pasted where it reads the environment of the build must
   }
 });
 
+test('the file that `runtime_config_path` names is read at the start, and a snippet there gets its own warnings', async () => {
+  const path = 'config/shop.exs';
+  const release = `deps: deps(), releases: [shop: [runtime_config_path: "${path}"]]`;
+  const files = { ...fresh, 'mix.exs': mix.replace('deps: deps()', release), [path]: 'import Config\n' };
+  const firstNoteIn = async (file: string) => (await needsOf(await withSnippet(files, 'libcluster-gossip', file), file)).notes[0] ?? '';
+  assert.match(await firstNoteIn(path), /^The next deploy needs `CLUSTER_SECRET`/);
+  assert.match(await firstNoteIn('config/myshop.exs'), /^Move `libcluster-gossip` to `config\/shop.exs`/);
+});
+
 test('a step is offered even if no file changes', async () => {
   const path = 'lib/shop/ring.ex';
   const { matches, files, notes } = await needsOf(await accept('hash-ring-keeper', path), path);
