@@ -25,7 +25,7 @@ export function readSnippets(root: string): Snippets {
 }
 
 /** The configuration files that see the environment of the running node. A release has evaluated all others in its build. */
-const filesReadAtStart = ['runtime.exs', 'releases.exs', 'dev.exs', 'test.exs', localConfigName];
+const filesReadAtStart = ['runtime.exs', 'releases.exs', 'dev.exs', 'dev.*.exs', 'test.exs', 'test.*.exs', localConfigName];
 
 function snippetOf({ prefix, title, description, needs: listed, code, folder, setup }: Draft): Snippet {
   const strategies = code.match(/(?<=\bstrategy: )[A-Z][\w.]*/g) ?? [];

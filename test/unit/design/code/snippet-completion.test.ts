@@ -148,9 +148,9 @@ test('a snippet that reads the environment is listed in every configuration file
   const settings = snippets.filter(isConfiguration);
   const reading = settings.filter(({ body }) => /System\.\w+_env/.test(body.join()));
   assert.ok(reading.includes(snippet('libcluster-dns-poll')) && !reading.includes(snippet('oban-config')));
-  for (const name of ['config', 'prod', 'staging', 'runtime', 'releases', 'dev', 'test']) {
+  for (const name of ['config', 'prod', 'prod.secret', 'staging', 'runtime', 'releases', 'dev', 'dev.secret', 'test', 'test.local']) {
     const path = `/src/shop/config/${name}.exs`;
-    const misplaced = ['config', 'prod', 'staging'].includes(name) ? reading : [];
+    const misplaced = ['config', 'prod', 'prod.secret', 'staging'].includes(name) ? reading : [];
     for (const one of settings) {
       assert.ok(offered(one.prefix, path).includes(one.prefix), `${one.prefix} in ${name}`);
       assert.equal(readsBuildEnvironment(one, path), misplaced.includes(one), `${one.prefix} in ${name}`);
