@@ -213,3 +213,8 @@ test('only the decisions that get the inventory on Raft say how long it recognis
   const says = (kind: string) => /until 360,000 others close/.test(documentMarkdown(reportFor({ kind, option: 'ra' })));
   assert.deepEqual(['inventory', 'place', 'money'].map(says), [true, true, false]);
 });
+
+test('after a stop of all nodes, a Mnesia backup is not restored over later writes', () => {
+  const stop = evaluationOf({ kind: 'metadata', option: 'mnesia', nodes: 3 }).failures.find(({ when }) => when === 'All nodes stop');
+  assert.match(stop?.result ?? '', /Restore a backup only if writes have been paused since it was taken/);
+});
