@@ -4,6 +4,7 @@
 {stubs, ["--" | files]} = Enum.split_while(rest, &(&1 != "--"))
 
 System.put_env("CLUSTER_DNS", "my-app.internal")
+System.put_env("CLUSTER_SECRET", "secret")
 System.put_env("REDIS_URL", "redis://localhost")
 for name <- ~w(RA_DATA_DIR KHEPRI_DATA_DIR MNESIA_DIR), do: System.put_env(name, "/data")
 System.put_env("NODE_NUMBER", "1")
