@@ -1,4 +1,4 @@
-# The signatures of ra 2.17.
+# The signatures of ra 2.17. `Process.get/2` hides a result from Elixir's type checker, which would take it for the only one.
 defmodule :ra_machine do
   @callback init(map) :: term
   @callback apply(map, term, state) :: {state, term} | {state, term, [tuple] | tuple}
@@ -23,9 +23,11 @@ defmodule :ra do
   def start_cluster(system, _name, _machine, _servers) when is_atom(system), do: not_formed()
 
   def start_server(system, _name, {_, _}, _machine, _servers) when is_atom(system),
-    do: {:error, :system_not_started}
+    do: Process.get(:unknown, {:error, :system_not_started})
 
-  def restart_server(system, {_, _}) when is_atom(system), do: {:error, :name_not_registered}
+  def restart_server(system, {_, _}) when is_atom(system),
+    do: Process.get(:unknown, {:error, :name_not_registered})
+
   def stop_server(system, {_, _}) when is_atom(system), do: :ok
   def force_delete_server(system, {_, _}) when is_atom(system), do: :ok
 
@@ -56,23 +58,23 @@ defmodule :ra do
   def aux_command(_server, _command), do: unreachable()
   def key_metrics({_, _}), do: %{state: :noproc, commit_index: 0, last_applied: 0}
 
-  defp not_formed, do: {:error, :cluster_not_formed}
-  defp unreachable, do: {:error, :noproc}
+  defp not_formed, do: Process.get(:unknown, {:error, :cluster_not_formed})
+  defp unreachable, do: Process.get(:unknown, {:error, :noproc})
 end
 
 defmodule :ra_system do
   def start_default, do: start(default_config())
-  def start(%{name: _, data_dir: _}), do: {:ok, self()}
-  def fetch(system) when is_atom(system), do: :undefined
+  def start(%{name: _, data_dir: _}), do: Process.get(:unknown, {:ok, self()})
+  def fetch(system) when is_atom(system), do: Process.get(:unknown, :undefined)
   def default_config, do: %{name: :default, data_dir: ~c"."}
 end
 
 defmodule :ra_directory do
-  def uid_of(system, _name) when is_atom(system), do: :undefined
+  def uid_of(system, _name) when is_atom(system), do: Process.get(:unknown, :undefined)
   def list_registered(system) when is_atom(system), do: []
 end
 
 defmodule :ra_leaderboard do
-  def lookup_leader(_cluster), do: :undefined
-  def lookup_members(_cluster), do: :undefined
+  def lookup_leader(_cluster), do: Process.get(:unknown, :undefined)
+  def lookup_members(_cluster), do: Process.get(:unknown, :undefined)
 end

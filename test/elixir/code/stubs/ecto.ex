@@ -78,6 +78,10 @@ defmodule Postgrex do
   def query!(_connection, sql, values, _options \\ []) when is_binary(sql) and is_list(values), do: Process.get(:unknown)
 end
 
+defmodule DBConnection.OwnershipError do
+  defexception [:message]
+end
+
 defmodule Postgrex.Error do
   defexception [:message, :postgres]
 end

@@ -8,7 +8,7 @@ defmodule Phoenix.Presence do
         do: %{id: __MODULE__, start: {Agent, :start_link, [fn -> %{} end]}}
 
       def track(pid, topic, _key, meta) when is_pid(pid) and is_binary(topic) and is_map(meta),
-        do: {:ok, "ref"}
+        do: Process.get(:unknown, {:ok, "ref"})
 
       def untrack(pid, topic, _key) when is_pid(pid) and is_binary(topic), do: :ok
 
