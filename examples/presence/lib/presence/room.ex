@@ -2,12 +2,12 @@ defmodule Presence.Room do
   @moduledoc "One room: who is in it, and what was said last. Its history is written when it closes."
   use GenServer, restart: :transient
 
-  alias Presence.History
+  alias Presence.{History, RoomRegistry}
 
   @idle :timer.minutes(30)
 
   def start_link(id) do
-    GenServer.start_link(__MODULE__, id, name: {:via, Horde.Registry, {Presence.RoomRegistry, id}})
+    GenServer.start_link(__MODULE__, id, name: {:via, Horde.Registry, {RoomRegistry, id}})
   end
 
   @doc "Puts a user into the room."
