@@ -1,4 +1,4 @@
-/** The agent as a Mix project: format, warnings, Dialyzer and its ExUnit suite. */
+/** The agent as a Mix project: warnings, Dialyzer and its ExUnit suite. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
