@@ -9,6 +9,8 @@ unformatted =
   for file <- files,
       text = File.read!(file),
       formatted = "#{Code.format_string!(text, locals_without_parens: locals)}\n",
+      # Elixir 1.14 writes `(() -> result)`, and later versions `(-> result)`.
+      formatted = String.replace(formatted, "(-> ", "(() -> "),
       formatted != text do
     changes = List.myers_difference(String.split(text, "\n"), String.split(formatted, "\n"))
 
