@@ -5,6 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { FileChangeType, WorkDoneProgressCreateRequest, WorkspaceDiagnosticRequest } from 'vscode-languageserver/node';
+import { URI } from 'vscode-uri';
 import { rules } from '../../core/rules/index';
 import { type FileStatus, fileStatus, lintWorkspace, tabClosed } from '../../core/workspace/protocol';
 import { mix, netsplit, write } from '../cli/netsplit';
@@ -152,6 +153,24 @@ test('only opened projects are listed, and one outside the folders only while it
   await editor.close(uriOf(outside, 'lib/plain.ex'));
   while (uriOf(outside, 'lib/vote.ex') in problems.all()) await problems.pull();
   assert.deepEqual(Object.keys(problems.all()), [uriOf(folder, 'lib/vote.ex')]);
+});
+
+test('opening a file costs no more after many others, as in a replacement across the project', async (t) => {
+  const names = Array.from({ length: 60 }, (_, at) => `lib/part_${at}/plain.ex`);
+  const folder = folderWith(t, { ...shop, ...Object.fromEntries(names.map((name) => [name, plain])) });
+  const { editor, problems, listed, open, status } = await windowOn(t, folder);
+  const { mock } = t.mock.method(URI, 'parse');
+  const lookups: number[] = [];
+  for (const name of names) {
+    mock.resetCalls();
+    await open(name);
+    await editor.close(uriOf(folder, name));
+    await status(name);
+    lookups.push(mock.callCount());
+  }
+  assert.ok(Math.min(...lookups.slice(-10)) < 2 * Math.max(...lookups.slice(0, 10)), lookups.join());
+  await problems.pull();
+  assert.deepEqual(listed(), ['lib/vote.ex']);
 });
 
 test('saves in quick succession cause one rescan', async (t) => {

@@ -43,7 +43,7 @@ const isVirtual = (place: string): boolean => place.includes('://');
 export function createWorkspaceFiles(options: Options): WorkspaceFiles {
   const { documents, workspace, settings, documentSettingsOf, hasDisk, folders, log } = options;
   let everything = false;
-  /** The URIs of all documents that have been open. A project stays listed after its last tab has closed. */
+  /** The URIs of documents that have been open. A project stays listed after its last tab has closed. */
   const visited = new Set<string>();
   documents.onDidOpen(({ document }) => visited.add(document.uri));
 
@@ -53,13 +53,25 @@ export function createWorkspaceFiles(options: Options): WorkspaceFiles {
   };
   const scope = async () => (everything ? 'all' : scopeFor(await settings.of()));
 
-  async function visitedRootOf(uri: string): Promise<string | undefined> {
-    const file = normalizedPathOf(URI.parse(uri));
-    // Nothing watches a project outside the open folders, so it is listed only while its file is open.
-    const isOutside = innermostFolderOf(folders(), file) === undefined;
-    if (isVirtual(file) || (isOutside && (!documents.get(uri) || isFetchedOrBuilt(file)))) return undefined;
-    const standing = await documentSettingsOf(uri);
-    return standing.notLinted === 'foreign' || standing.notLinted === 'off' ? undefined : standing.settings.root;
+  /** Runs whenever a document opens or closes, so it forgets the documents that add nothing. */
+  async function visitedRoots(): Promise<readonly string[]> {
+    const roots: string[] = [];
+    const covered = new Set<string>();
+    for (const uri of visited) {
+      const file = normalizedPathOf(URI.parse(uri));
+      const folder = innermostFolderOf(folders(), file);
+      // Nothing watches a project outside the open folders, so it is listed only while its file is open.
+      const counts = !isVirtual(file) && (folder !== undefined || (documents.get(uri) && !isFetchedOrBuilt(file)));
+      const standing = counts ? await documentSettingsOf(uri) : undefined;
+      if (!standing || standing.notLinted === 'foreign') visited.delete(uri);
+      else if (standing.settings.root !== undefined) {
+        const key = JSON.stringify([folder ?? uri, standing.settings.root]);
+        if (covered.has(key)) visited.delete(uri);
+        else if (standing.notLinted !== 'off') roots.push(standing.settings.root);
+        covered.add(key);
+      }
+    }
+    return roots;
   }
 
   async function findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles> {
@@ -90,10 +102,7 @@ export function createWorkspaceFiles(options: Options): WorkspaceFiles {
         const root = await workspace.projects.rootOf(folderOf(file) ?? file);
         if (root !== undefined) roots.add(root);
       }
-      for (const uri of wanted === 'project' ? visited : []) {
-        const root = await visitedRootOf(uri);
-        if (root !== undefined) roots.add(root);
-      }
+      for (const root of wanted === 'project' ? await visitedRoots() : []) roots.add(root);
       return [...roots];
     },
   };
