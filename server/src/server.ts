@@ -275,10 +275,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     respondWithFallback(connection, 'workspace/diagnostic', token, { items: [] }, diagnostics.workspace.pull(request, token, progress)),
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
-  connection.onNotification(tabClosed, ({ uri }: FileParams) => {
-    diagnostics.workspace.setTab(uri, false);
-    logRejection(connection, `Closing the tab of ${uri}`, diagnostics.workspace.closed(uri));
-  });
+  connection.onNotification(tabClosed, ({ uri }: FileParams) => diagnostics.tabClosed(uri));
   connection.onRequest(fileContextRequest, ({ uri }: FileParams) => fileContextAt(uri, workspace, linting));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));

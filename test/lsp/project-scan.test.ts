@@ -130,6 +130,21 @@ test('a document without a tab counts as closed, and one outside any project los
   assert.deepEqual([await problems.pull(), listed()], [[uriOf(folder, 'lone.ex')], ['app/lib/vote.ex']]);
 });
 
+test('a tab that is closed without saving leaves no row of the discarded text', async (t) => {
+  const folder = folderWith(t, shop);
+  const { editor, problems, listed, open } = await windowOn(t, folder);
+  const uri = uriOf(folder, 'lib/plain.ex');
+  await open('lib/plain.ex');
+  await editor.change(uri, election);
+  await problems.pull();
+  assert.deepEqual(listed(), ['lib/plain.ex', 'lib/vote.ex']);
+  // VS Code reverts the document, and may keep it open.
+  await editor.change(uri, plain);
+  await editor.connection.sendNotification(tabClosed, { uri });
+  await problems.pull();
+  assert.deepEqual(listed(), ['lib/vote.ex']);
+});
+
 test('dependencies and build output start no scan, and a pull waits until a project is opened', async (t) => {
   const library = { 'deps/lib/mix.exs': mix, 'deps/lib/lib/vote.ex': election };
   const [folder, elsewhere] = [folderWith(t, { ...shop, ...library, '_build/dev/a.ex': election }), folderWith(t, library)];

@@ -28,6 +28,8 @@ export interface DiagnosticsService {
   changed(document: TextDocument): void;
   saved(document: TextDocument): void;
   closed(document: TextDocument): void;
+  /** The document may stay open for a while after its last tab has closed. */
+  tabClosed(uri: string): void;
   /** Relints everything, after a change outside the open documents that can affect findings. */
   refresh(): void;
   /** Like `refresh`, but only for open documents. Used for unsaved changes. */
@@ -160,6 +162,12 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     edited.clear();
   }
 
+  function reportAsClosed(uri: string, document: TextDocument | undefined): void {
+    // A scan may have seen an unsaved edit, even one that was undone since.
+    if (document && isDirty(document)) workspace.invalidate();
+    logRejection(connection, `Closing ${uri}`, workspace.closed(uri));
+  }
+
   return {
     pull: (params) => workspace.yieldTo(pull(params)),
     workspace,
@@ -184,14 +192,16 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     closed(document) {
       const { uri } = document;
       reports.forget(uri);
-      // A scan may have seen an unsaved edit, even one that was undone since.
-      if (isDirty(document)) workspace.invalidate();
-      logRejection(connection, `Closing ${uri}`, workspace.closed(uri));
+      reportAsClosed(uri, document);
       clean.delete(uri);
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);
       logRejection(connection, `Clearing the diagnostics of ${uri}`, connection.sendDiagnostics({ uri, diagnostics: [] }));
+    },
+    tabClosed(uri) {
+      workspace.setTab(uri, false);
+      reportAsClosed(uri, documents.get(uri));
     },
     refresh() {
       isWorkspaceStale = true;
