@@ -202,6 +202,17 @@ test('saves in quick succession cause one rescan', async (t) => {
   assert.deepEqual(listed(), []);
 });
 
+test('a client that pulls after each save, and cancels no pull, also gets one rescan', async (t) => {
+  const folder = folderWith(t, shop);
+  const { editor, problems } = await scanned(t, folder);
+  const pulls = [problems.pull(), problems.pull(), problems.pull()];
+  await editor.save(uriOf(folder, 'lib/plain.ex'));
+  assert.deepEqual(
+    (await Promise.all(pulls)).map((uris) => uris.length > 0),
+    [false, false, true],
+  );
+});
+
 test('a scan lints no closed file while the user types, goes on afterwards, and shows no progress', async (t) => {
   const copies = Array.from({ length: 300 }, (_, at) => [`lib/copy_${at}.ex`, election.replace('Election', `Election${at}`)]);
   const folder = folderWith(t, { ...shop, ...Object.fromEntries(copies) });

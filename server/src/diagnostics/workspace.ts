@@ -93,6 +93,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
   const asked = new Set<Question>();
   let running: Scan | undefined;
   let stopped = false;
+  let pulls = 0;
   let scannedRoots: readonly string[] = [];
   /** What scans last reported, by normalised path. */
   const results = new Map<string, ScannedFile>();
@@ -193,7 +194,6 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
     token: CancellationToken,
     report: (report: WorkspaceDocumentDiagnosticReport) => void,
   ): Promise<void> {
-    await untilIdle(token);
     const { started, roots, isBrief } = await planScan();
     if (!isBrief) statuses.clear();
     const cancellation = new CancellationTokenSource();
@@ -273,17 +273,22 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
     statusOf: async (root) => ((await workspaceFiles.scope()) === 'project' ? statuses.get(root) : undefined),
     diagnosticsOf: (uri) => (scanned === generation ? (resultOf(uri)?.whileClosed ?? []) : []),
     async pull({ previousResultIds }, token, progress) {
+      // A client may pull at each refresh without cancelling, so a pull that still waits gives way to the next.
+      const own = ++pulls;
+      const isWanted = () => !stopped && own === pulls;
+      wake();
       // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
       // - the token is already cancelled, because its listeners would never fire;
       // - the client has no results yet, unless there are none or the user cancelled the scan.
       const isKnown = () => scanned === generation && (previousResultIds.length > 0 || results.size === 0 || givenUp === generation);
       const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
-      while (isKnown() && !stopped && !token.isCancellationRequested) {
+      while (isKnown() && isWanted() && !token.isCancellationRequested) {
         const lost = lostReports(previous);
         if (lost.length > 0) return { items: lost };
         await nextWake(token);
       }
-      if (stopped) return { items: [] };
+      if (isWanted()) await untilIdle(token);
+      if (!isWanted()) return { items: [] };
       const items: WorkspaceDocumentDiagnosticReport[] = [];
       await scanWorkspace(previous, token, (report) => {
         items.push(report);
