@@ -131,13 +131,8 @@ function whyUnchecked(
 }
 
 /** The note that replaces `noOwnCodeReason` if the races may have run the code of a macro. */
-export function macroCodeNotes(results: readonly ScenarioResult[]): readonly string[] {
-  const passed = results.filter(({ status }) => status === 'passed').length;
-  const unseen = `In ${countWithNoun(passed, 'passed race')}, no function of the project was seen to run.`;
-  return passed > 0
-    ? [`${unseen} That is expected for code that its macros generate, as with \`use\`; otherwise the project was not tested.`]
-    : [];
-}
+export const macroCodeNote =
+  'No function of the project was seen to run, as is usual for code that its macros generate. Check that the calls reach that code.';
 
 export const noOwnCodeReason =
   "the calls ran none of the application's own code, only that of fixtures, dependencies or the race itself. Race a function of the application, such as the one that a controller calls.";

@@ -18,10 +18,10 @@ export interface PublicFunction extends Place {
   readonly writes: boolean;
 }
 
-const listPublicFunctions = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[]; hasMacros: boolean }>(
-  'Netsplit.Record',
-  'code',
-);
+const listPublicFunctions = request<
+  NoArgument,
+  { modules: readonly string[]; functions: readonly PublicFunction[]; macroModules: readonly string[] }
+>('Netsplit.Record', 'code');
 
 export async function listModulesAndWriters(node: Pick<Vm, 'call'>): Promise<ApplicationCode> {
   const { functions, ...code } = await node.call(listPublicFunctions, {});
@@ -52,11 +52,21 @@ export function functionsIn({ steps }: Run, modules: ReadonlySet<string>): reado
  * Resolves the function that a scenario calls directly, which a tail call would hide from stack traces. `name` is as written, so it may
  * start with an alias.
  */
-export function resolveCalledFunction(name: string, { prelude }: Scenario, modules: ReadonlySet<string>): readonly string[] {
+export function resolveCalledFunction(name: string, scenario: Scenario, modules: ReadonlySet<string>): readonly string[] {
   const written = moduleOf(name);
-  if (modules.has(written)) return [name];
-  const [alias = ''] = written.split('.');
-  if (alias === '' || !new RegExp(`\\balias\\s[\\w\\s.,{]*?[.{,\\s]${alias}(?![\\w.])`).test(prelude?.text ?? '')) return [];
-  const full = [...modules].find((module) => module.endsWith(`.${written}`) && prelude?.text.includes(module.slice(0, -written.length)));
+  const full = resolveModule(written, scenario, modules);
   return full === undefined ? [] : [full + name.slice(written.length)];
+}
+
+/** Whether the scenario's calls, or the code before them in its file, name one of `modules`. */
+export function namesAnyOf(scenario: Scenario, modules: ReadonlySet<string>): boolean {
+  const written = [scenario.prelude, scenario.a, scenario.b].flatMap((part) => part?.text?.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? []);
+  return written.some((name) => resolveModule(name, scenario, modules) !== undefined);
+}
+
+function resolveModule(written: string, { prelude }: Scenario, modules: ReadonlySet<string>): string | undefined {
+  if (modules.has(written)) return written;
+  const [alias = ''] = written.split('.');
+  if (alias === '' || !new RegExp(`\\balias\\s[\\w\\s.,{]*?[.{,\\s]${alias}(?![\\w.])`).test(prelude?.text ?? '')) return undefined;
+  return [...modules].find((module) => module.endsWith(`.${written}`) && prelude?.text.includes(module.slice(0, -written.length)));
 }

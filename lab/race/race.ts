@@ -6,10 +6,10 @@ import type { LabNode } from '../nodes/node';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
-import { coverageOf, macroCodeNotes, noOwnCodeReason, remainingUnexercised } from './coverage';
+import { coverageOf, macroCodeNote, noOwnCodeReason, remainingUnexercised } from './coverage';
 import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
-import { functionsIn, listModulesAndWriters, resolveCalledFunction } from './own-code';
+import { functionsIn, listModulesAndWriters, namesAnyOf, resolveCalledFunction } from './own-code';
 import { fixRaces, type RaceTarget } from './proof/fix';
 import type { FinishedRun } from './proof/judge';
 import { ObservationLog } from './proof/observations';
@@ -146,7 +146,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const sightings = new ObservationLog();
     const watch = (stage: Stage, scenario: Scenario) =>
       trackFunctionsRun(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
-    const mayRunMacros = Boolean(code.hasMacros) && !planner.runsTests && scenarios.every(({ place }) => place !== undefined);
+    const mayRunMacros = scenarios.some((scenario) => namesAnyOf(scenario, new Set(code.macroModules)));
     const isEmptyPass = ({ status, scenario }: ScenarioResult) =>
       !mayRunMacros && status === 'passed' && functionsOf(scenario.id).length === 0;
     const more = async (leftMs: number) => {
@@ -168,7 +168,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     notes.push(...(screening?.notes ?? []), ...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf, mayRunMacros });
     const ranNoOwnCode = checked.functions.length === 0 && !examined.results.some(({ status }) => status === 'failed');
-    if (ranNoOwnCode && mayRunMacros) notes.push(...macroCodeNotes(examined.results));
+    if (ranNoOwnCode && mayRunMacros && examined.results.some(({ status }) => status === 'passed')) notes.push(macroCodeNote);
     const reason = checked.unchecked ?? (ranNoOwnCode && !mayRunMacros ? noOwnCodeReason : undefined);
     const results = withSharedCauses(examined.results).map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),

@@ -163,8 +163,8 @@ export interface Scenario {
 /** The application's own code, without its tests and Repos. */
 export interface ApplicationCode {
   readonly modules?: readonly string[];
-  /** Whether it exports a macro, whose code then runs in modules that are not among `modules`. */
-  readonly hasMacros?: boolean;
+  /** Its modules that export a macro, and the fixtures that those generate. Such code runs outside `modules`. */
+  readonly macroModules?: readonly string[];
   /** The public functions that write: to the database, or in a project without one to shared memory. */
   readonly writers: readonly (Place & { readonly name: string })[];
 }

@@ -33,14 +33,23 @@ const rooms = `defmodule Rooms do
 end
 `;
 
-const race = (a: string, b: string) => `version 2
-defmodule Lobby, do: use(Rooms)
+const race = (a: string, b: string, prelude = 'defmodule Lobby, do: use(Rooms)') => `version 2
+${prelude}
 race "two guests" do
   nodes 1
   setup Lobby.start()
   a ${a}
   b ${b}
   observe Lobby.guests()
+end
+`;
+
+const unrelated = `version 2
+race "two inserts" do
+  nodes 1
+  setup Agent.start(fn -> :ets.new(:guests, [:named_table, :public]) end)
+  a :ets.insert(:guests, {:ann})
+  observe :ets.tab2list(:guests)
 end
 `;
 
@@ -56,7 +65,10 @@ end
 `;
 
 const root = commitAndTag('v1', {
-  'mix.exs': mixExs('board').replace('[:logger]', '[:logger, :mnesia]'),
+  'mix.exs': mixExs('board', { project: 'elixirc_paths: ["lib", "test/support"]' }).replace('[:logger]', '[:logger, :mnesia]'),
+  'test/support/hall.ex': 'defmodule Hall, do: use(Rooms)\n',
+  'support.race.exs': race('Lobby.enter(:ann)', 'Lobby.enter(:bob)', '').replaceAll('Lobby', 'Hall'),
+  'unrelated.race.exs': unrelated,
   'lib/board.ex': board(':ok'),
   'lib/rooms.ex': rooms,
   'refused.race.exs': race('Lobby.enter(:ann)', 'Lobby.enter(:bob)'),
@@ -71,7 +83,15 @@ test('a race on code from `use` passes, and shows an answer that only the overla
   const { status, stdout, stderr } = await startRace(root, ['refused.race.exs', '--offline']).ended;
   assert.equal(status, 0, stdout + stderr);
   assert.match(stdout, /^two guests: When the calls overlapped, call [ab] returned `\{:error, :no_room\}`/m);
-  assert.match(stdout, /no function of the project was seen to run/);
+  assert.match(stdout, /No function of the project was seen to run/);
+});
+
+test('a race on a test-support module with that `use` passes, and one that has nothing to do with the macro does not', async () => {
+  const support = await startRace(root, ['support.race.exs', '--offline']).ended;
+  assert.equal(support.status, 0, support.stdout + support.stderr);
+  const { status, stdout, stderr } = await startRace(root, ['unrelated.race.exs', '--offline']).ended;
+  assert.equal(status, 2, stdout + stderr);
+  assert.match(stdout, /none of the application's own code/);
 });
 
 test('a match on success fails that race, and calls that share nothing do not pass', async () => {

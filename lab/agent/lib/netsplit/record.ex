@@ -121,14 +121,14 @@ defmodule Netsplit.Record do
   Returns the application's modules, and the functions of those that write. Runs on a node, when
   the user wrote the calls and no tests were recorded.
   """
-  @spec code(map) :: %{modules: [String.t()], functions: [map], hasMacros: boolean}
+  @spec code(map) :: %{modules: [String.t()], functions: [map], macroModules: [String.t()]}
   def code(_) do
     repos = Netsplit.Database.Guard.repos()
     {own, _vendored} = own_and_vendored_modules(repos)
     writing = Enum.filter(own, &Modules.module_writes?(&1, repos))
     functions = describe_functions(writing, repos) ++ ash_actions(own)
-    macros? = Enum.any?(own, &Modules.exports_macro?/1)
-    %{modules: Enum.map(own, &inspect(&1.module)), functions: functions, hasMacros: macros?}
+    macros = Enum.map(Modules.with_macro_code(own), &inspect/1)
+    %{modules: Enum.map(own, &inspect(&1.module)), functions: functions, macroModules: macros}
   end
 
   defp ash_actions(modules),

@@ -116,8 +116,24 @@ defmodule Netsplit.Record.Modules do
   def web?(info),
     do: {:action, 2} in info.exports or Enum.any?(@web_exports, &(&1 in info.exports))
 
-  @spec exports_macro?(t) :: boolean
-  def exports_macro?(info),
+  @doc """
+  Returns those of `own` that export a macro, and the project's other modules, such as test
+  support, in which `own` has generated a function.
+  """
+  @spec with_macro_code([t]) :: [module]
+  def with_macro_code(own) do
+    names = Enum.map(own, & &1.module)
+
+    generated =
+      for module <- Netsplit.Node.modules() -- names,
+          {_, beam, _} <- [:code.get_object_code(module)],
+          Enum.any?(Rewrite.definitions(beam), &(elem(&1, 2)[:context] in names)),
+          do: module
+
+    for(info <- own, exports_macro?(info), do: info.module) ++ generated
+  end
+
+  defp exports_macro?(info),
     do: Enum.any?(info.exports, &String.starts_with?(Atom.to_string(elem(&1, 0)), "MACRO-"))
 
   @doc "Whether the module itself calls a function that writes, or that runs raw SQL."
