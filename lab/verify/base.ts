@@ -39,12 +39,17 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
     const sources = [...new Set([...changedSources, ...others])];
     const changedCode = changedSources.filter((name) => !isCheck(name));
     const committed = new Set((await git.read(['ls-tree', '-r', '-z', '--name-only', '--full-tree', commit])).split('\0'));
-    const edited = changedSources.filter((name) => isOfTests(name) && committed.has(path.relative(repository, path.join(root, name))));
+    const edited = changedSources
+      .filter((name) => isOfTests(name) && !isOtherProjectsTest(name))
+      .filter((name) => committed.has(path.relative(repository, path.join(root, name))));
     return { root, repository, commit, ignored, sources, changedCode, changed, edited };
   } finally {
     run.removeDirectory();
   }
 }
+
+/** `verify` does not run the tests of a project beside this one. It may share that project's helpers, though. */
+const isOtherProjectsTest = (name: string): boolean => /^\.\.\/.*_test\.exs$/.test(name);
 
 const ignoredInputPathspecs = [
   ...['config/**', '.env*', '*.ex', '*.exs', '*.erl'].map((pattern) => `:(glob)**/${pattern}`),
