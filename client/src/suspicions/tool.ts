@@ -38,10 +38,8 @@ async function mark(input: unknown, squiggles: SuspicionSquiggles): Promise<stri
   return `${marked} Earlier suspicions of this file are removed. Minor ones are never underlined, so list them in the chat.`;
 }
 
-/** Models tend to fill in every argument, so an empty `suspicions` beside an outcome is ignored. */
 async function conclude(document: TextDocument, input: Readonly<Record<string, unknown>>, squiggles: SuspicionSquiggles): Promise<string> {
-  if (Array.isArray(input.suspicions) && input.suspicions.length > 0) return refusal('Pass `outcome` without `suspicions`.');
-  const outcome = checkOutcome(input.outcome);
+  const outcome = checkOutcome(input.outcome, input.suspicions);
   if (typeof outcome === 'string') return refusal(outcome);
   const folder = workspace.getWorkspaceFolder(document.uri);
   const ran = (await workspaceDocumentsAt(outcome.file)).find(({ uri }) => workspace.getWorkspaceFolder(uri)?.index === folder?.index)?.uri;

@@ -32,3 +32,8 @@ test('a missing or mistyped field is named', () => {
     for (const value of [undefined, wrong]) assert.match(`${indexOf({ [name]: value })}`, new RegExp(`^\`${name}\` must`));
   assert.match(`${checkOutcome('reproduced')}`, /must be an object/);
 });
+
+test('a call with suspicions and an outcome is told when to pass which, so that a review keeps its suspicions', () => {
+  assert.match(`${checkOutcome(sound, suspicions)}`, /^Pass either `suspicions`, after a review, or `outcome`/);
+  assert.deepEqual(checkOutcome(sound, []), checkOutcome(sound));
+});
