@@ -81,7 +81,9 @@ const passesOnRa = (count: number, ...files: readonly string[]) => assertPassesO
 
 test('the code for every option compiles without a warning', () => void compileOnce());
 
-test('generated code is formatted under short and long names', () => {
+test('generated code is formatted under short and long names', (t) => {
+  // Elixir 1.14 keeps some lines of 99 columns that later versions break, so no layout suits both.
+  if (process.env.CI !== 'true' && !elixir(folder, '--short-version').startsWith('1.14.')) return t.skip('needs Elixir 1.14 on the PATH');
   const target = mkdtempSync(path.join(folder, 'names-'));
   const files = new Map<string, string>();
   for (const [app, name] of Object.entries({ ab: 'xy', shop: 'Concert seats', customer_support_hub_backend: 'Concert seat reservation' }))
