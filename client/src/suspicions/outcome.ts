@@ -16,7 +16,7 @@ export interface ReportedOutcome extends Outcome {
 /** Returns the outcome, or what is wrong with it. The schema requires `suspicions`, so an empty list beside it is ignored. */
 export function checkOutcome(given: unknown, suspicions?: unknown): ReportedOutcome | string {
   if (Array.isArray(suspicions) && suspicions.length > 0)
-    return 'Pass either suspicions, after a review, or `outcome` with empty `suspicions`, but not both.';
+    return 'Pass either `suspicions`, after a review, or `outcome`. Beside an `outcome`, `suspicions` must be empty.';
   if (!isRecord(given)) return '`outcome` must be an object with `line`, `reproduced` and `file`.';
   const { line, title, reproduced, file } = given;
   if (!isLineNumber(line)) return '`line` must be an integer from 1.';
