@@ -110,7 +110,9 @@ function uniquenessOf(
 }
 
 const abortConsequence = (isUnique: boolean | undefined): string =>
-  `two requests can both find no row, and the second insert aborts its transaction${isUnique ? '' : ' or adds a duplicate'}. Pass \`on_conflict:\`.`;
+  isUnique
+    ? 'two requests can both find no row, and the second insert aborts its transaction. Pass `on_conflict:`.'
+    : 'if two requests find no row, the second insert aborts its transaction or adds a duplicate. Pass `on_conflict:`, with a unique index.';
 
 function consequenceOf(index: Uniqueness | undefined, isByQuery: boolean): string {
   switch (index?.kind) {
