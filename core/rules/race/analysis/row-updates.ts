@@ -260,7 +260,7 @@ function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly ro
   );
 }
 
-function operandsOfSum(file: FileFacts, e: Expr) {
+export function operandsOfSum(file: FileFacts, e: Expr) {
   const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
   if (!isMoney && !(e.kind === 'binary' && /^[-+*/]$/.test(e.operator))) return [];
   return [...descendants(e)].flatMap((part) => {

@@ -8,17 +8,18 @@ import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/cal
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { conditionsOf, statementsBefore, testedValuesIn, testOutcomesAt } from '../../../analysis/values/control-dependence';
-import { dependenciesOf, inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { branchEndsOf, dependenciesOf, inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { patternAround, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
-import { callsIn, type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
 import { assignmentAt } from './lookup-filters';
 import { fieldOf } from './row-checks';
 import { assignedIn } from './row-history';
+import { operandsOfSum } from './row-updates';
 
 /** A field that `test` reads. */
 export interface Flag {
@@ -45,7 +46,7 @@ export function followsStaleFlag(
 ): boolean {
   const clause = functionClauseOf(file, e);
   if (!clause) return false;
-  const own = testsBefore(code, file, e).flatMap((part) => fieldsTestedBy(code, file, part).map((field) => ({ field, test: part[0] })));
+  const own = [...flagsIn(code, file, testsBefore(code, file, e)), ...flagsBehindArguments(code, file, e)];
   // In a caller, `below` stands for the call itself, without the branches that the update excludes.
   const onPath = callsIn(file, clause).filter((call) => (call === e ? !below : precedes(file, call, e) || precedes(file, e, call)));
   const flags = [...(below?.flags ?? []), ...own];
@@ -54,6 +55,24 @@ export function followsStaleFlag(
     return true;
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
   return callers.some((use) => followsStaleFlag(code, use, isCovered, { flags, calls }, hops - 1));
+}
+
+const flagsIn = (code: Code, file: FileFacts, tests: readonly ValuePart[]): readonly Flag[] =>
+  tests.flatMap((part) => fieldsTestedBy(code, file, part).map((field) => ({ field, test: part[0] })));
+
+const filterPattern = /^(?:Enum|Stream)\.(?:filter|reject|find|split_with|(?:take|drop)_while)$/;
+
+/** The flags that choose the amount or the rows that `e` gets. */
+function flagsBehindArguments(code: Code, file: FileFacts, e: Expr): readonly Flag[] {
+  const given = [...dependenciesOf(file, (e.kind === 'capture' && parentOf(file, e)) || e)];
+  const tests = given.flatMap((at) =>
+    at.kind === 'call' && filterPattern.test(calledName(at))
+      ? withPath([at.args.at(-1)], [])
+      : (branchEndsOf(at) ?? []).flatMap((end) => conditionsOf(file, end)),
+  );
+  // A test of the sum itself is a clamp.
+  const summed = given.flatMap((at) => operandsOfSum(file, at)).map(({ field }) => field);
+  return flagsIn(code, file, tests).filter(({ field }) => !summed.includes(field));
 }
 
 /** The values that decide whether `e` runs. An earlier match, or call of a project function, counts because it may raise. */
@@ -86,7 +105,7 @@ function fieldsTestedBy(code: Code, start: FileFacts, [test, path]: ValuePart): 
     if (e.kind === 'pair' || (e.kind === 'call' && isRepoCall(e))) continue;
     const isAssign = e.kind === 'field' && fieldOf(file, e.subject) === 'assigns';
     withPath(isAssign ? assignedIn(file, e.name) : field ? [] : inputsOf(file, e), []).forEach(add(file));
-    for (const [body, home] of e.kind === 'call' ? bodiesCalledBy(code, file, e) : [])
+    for (const [body, home] of e.kind === 'call' || e.kind === 'capture' ? bodiesCalledBy(code, file, e) : [])
       for (const result of resultsOf(body)) [...withPath([result], []), ...conditionsOf(home, result)].forEach(add(home));
   }
   return [...fields];

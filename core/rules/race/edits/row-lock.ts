@@ -65,10 +65,13 @@ export interface RowUse {
   readonly skipsLocked?: boolean;
 }
 
-/** Searches for effects outside the database. A dynamic call such as `handler.run(…)` counts, since it may do anything. */
+/** A dynamic call such as `handler.run(…)` may do anything. Absinthe and message brokers call their broadcast `publish`. */
+const possibleEffectPattern = /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$|\.publish!?$/;
+
+/** Searches for effects outside the database. */
 const externalEffectSearch = defineCallSearch(/./, (code, step) => {
   const library = libraryEntryOf(code, step);
-  return library ? hasExternalEffect(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
+  return library ? hasExternalEffect(library) : possibleEffectPattern.test(step.calls) && !step.calls.startsWith('repo.');
 });
 
 /** The call depth searched for effects. Deeper than in rules, because a missed request would run while the row is locked. */

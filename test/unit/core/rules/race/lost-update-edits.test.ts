@@ -71,13 +71,18 @@ test('a getter with logic of its own is not copied out of its context', () => {
 });
 
 test('an update function that broadcasts gets no lock around it', () => {
-  const update = `def update_member(%Member{} = member, attrs) do
-    with {:ok, member} <- member |> Member.changeset(attrs) |> Repo.update() do
-      Phoenix.PubSub.broadcast(Shop.PubSub, "members", {:updated, member})
-      {:ok, member}
-    end
-  end`;
-  for (const code of [fromGetter(add), fromAssigns(add)]) assert.deepEqual(editsOf(code, { update }), [], code);
+  for (const broadcast of [
+    'Phoenix.PubSub.broadcast(Shop.PubSub, "members", {:updated, member})',
+    'Absinthe.Subscription.publish(ShopWeb.Endpoint, member, member_updated: member.id)',
+  ]) {
+    const update = `def update_member(%Member{} = member, attrs) do
+      with {:ok, member} <- member |> Member.changeset(attrs) |> Repo.update() do
+        ${broadcast}
+        {:ok, member}
+      end
+    end`;
+    for (const code of [fromGetter(add), fromAssigns(add)]) assert.deepEqual(editsOf(code, { update }), [], broadcast);
+  }
 });
 
 test('a variable that holds an assign is reloaded', () => {
@@ -142,6 +147,31 @@ test('the flag may be tested or set by a caller, or belong to another struct', (
     fromGetter(`friend = socket.assigns.friend\nunless friend.welcomed do\n${add}\nMembers.mark(friend)\nend`),
   ])
     assert.deepEqual(editsOf(code), [], code);
+});
+
+test('the flag may choose the amount', () => {
+  const amounts = [
+    'if(member.welcomed, do: member.credits, else: member.credits + 10)',
+    'member.credits + if(Member.new?(member), do: 10, else: 0)',
+    'case member.welcomed do\nfalse -> member.credits + 10\n_ -> member.credits\nend',
+  ];
+  for (const amount of amounts) {
+    const update = (more: string) => `credits = ${amount}\n{:ok, _} = Members.update_member(member, %{credits: credits${more}})`;
+    assert.deepEqual(editsOf(fromAssigns(`${update('')}\n${mark}`)), [], amount);
+    assert.notDeepEqual(editsOf(fromAssigns(update(''))), [], amount);
+    assert.match(editsOf(fromAssigns(update(', welcomed: true')))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)/, amount);
+  }
+});
+
+test('the flag may choose the rows', () => {
+  const grant = '{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})';
+  const loops = (filter: string) => [
+    event(`socket.assigns.members |> ${filter} |> Enum.each(fn member ->\n${grant}\nend)`),
+    event(`socket.assigns.members |> ${filter} |> Enum.each(&grant/1)`, `defp grant(member) do\n${grant}\nend`),
+  ];
+  for (const code of ['Enum.reject(& &1.welcomed)', 'Enum.filter(&Member.new?/1)'].flatMap(loops))
+    assert.deepEqual(editsOf(code), [], code);
+  for (const code of loops('Enum.filter(& &1.active)')) assert.notDeepEqual(editsOf(code), [], code);
 });
 
 test('the flag may have been copied into an assign', () => {
