@@ -61,6 +61,13 @@ test('a handled error still aborts the transaction of a caller', () => {
     assert.equal(verdictOf(declared, functions), 'aborts', functions);
 });
 
+test('without a known unique index, the advice asks for one', () => {
+  const project = { 'lib/repo.ex': module('Repo', 'use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres') };
+  const { path, options } = suggestionContextOf({ project }, module('Towns', `alias Shop.{Repo, Town}\n${readAgain()}${inTransaction}`));
+  const [finding] = lint(options.context.project?.sources.at(path)?.facts() ?? assert.fail(), options).findings;
+  assert.match(finding?.message ?? '', /aborts its transaction or adds a duplicate.*with a unique index/);
+});
+
 test('it aborts nothing outside a transaction, behind a savepoint, in an upsert, or on another database', () => {
   assert.equal(verdictOf(declared, readAgain()), 'quiet');
   for (const options of ['mode: :savepoint', 'on_conflict: :nothing'])
