@@ -8,8 +8,13 @@ const ectoQuery = /^defmodule Ecto\.Query do$.*?^end$/ms.exec(readFileSync('test
 /** Returns the errors and warnings that `after` has and `before` does not. Ignores calls to modules that are not installed. */
 export async function newCompilerErrors(oracle: Oracle, before: string, after: string): Promise<readonly string[]> {
   if (before === after) return [];
-  const known = new Set(await messagesOf(oracle, before));
-  return (await messagesOf(oracle, after)).filter((message) => !known.has(message) && !/module \S+ is not available/.test(message));
+  // Bare functions may leave out the import of `from`. Elixir 1.14 would stop at their first query, and later versions would report each.
+  const lacksImport = /\bfrom\(\w+ in /.test(before) && !/Ecto\.Query|^defmodule /m.test(before);
+  const complete = (text: string) => (lacksImport ? `require Ecto.Query\n${text.replace(/(?<![\w.])from\(/g, 'Ecto.Query.from(')}` : text);
+  const known = new Set(await messagesOf(oracle, complete(before)));
+  return (await messagesOf(oracle, complete(after))).filter(
+    (message) => !known.has(message) && !/module \S+ is not available/.test(message),
+  );
 }
 
 /**
