@@ -1,18 +1,25 @@
 /**
  * Finds flags of a struct that allow a step once, such as `bonus_claimed`. Two requests with the same stale struct both pass the test, and
- * write the same sum. With an increment or a lock that leaves the flag stale, they would add twice.
+ * write the same sum. With an increment or a lock that leaves the flag stale, they would add twice. A row that was
+ * loaded earlier is such a flag too, if the step deletes or inserts it.
  */
 
 import { maxCallDepth } from '../../../analysis/calls/call-graph';
 import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/callees';
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { conditionsOf, statementsBefore, testedValuesIn, testOutcomesAt } from '../../../analysis/values/control-dependence';
+import {
+  conditionsOf,
+  statementsBefore,
+  stepsMatchedBefore,
+  testedValuesIn,
+  testOutcomesAt,
+} from '../../../analysis/values/control-dependence';
 import { branchEndsOf, dependenciesOf, inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { patternAround, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
@@ -20,8 +27,9 @@ import { assignmentAt } from './lookup-filters';
 import { fieldOf } from './row-checks';
 import { assignedIn } from './row-history';
 import { operandsOfSum } from './row-updates';
+import { loadedRowsBehind, rowsChangedAt } from './stale-rows';
 
-/** A field that `test` reads. */
+/** A field that `test` reads, or the key of rows that it reads. */
 export interface Flag {
   readonly field: string;
   readonly test: Expr;
@@ -58,7 +66,9 @@ export function followsStaleFlag(
 }
 
 const flagsIn = (code: Code, file: FileFacts, tests: readonly ValuePart[]): readonly Flag[] =>
-  tests.flatMap((part) => fieldsTestedBy(code, file, part).map((field) => ({ field, test: part[0] })));
+  tests.flatMap((part) =>
+    [...fieldsTestedBy(code, file, part), ...loadedRowsBehind(code, [part[0], file])].map((field) => ({ field, test: part[0] })),
+  );
 
 const filterPattern = /^(?:Enum|Stream)\.(?:filter|reject|find|split_with|(?:take|drop)_while)$/;
 
@@ -78,10 +88,25 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr): readonly Fl
 /** The values that decide whether `e` runs. An earlier match, or call of a project function, counts because it may raise. */
 function testsBefore(code: Code, file: FileFacts, e: Expr): readonly ValuePart[] {
   const assertions = statementsBefore(file, e).flatMap((at) => {
-    if (at.kind === 'match') return testedValuesIn(at.pattern).length > 0 ? at.value : [];
+    if (at.kind === 'match') return askedIn(at.pattern).length > 0 ? at.value : [];
     return at.kind === 'call' && bodiesCalledBy(code, file, at).length > 0 ? at : [];
   });
-  return [...conditionsOf(file, e), ...withPath([...testOutcomesAt(file, e).map(([test]) => test), ...assertions], [])];
+  const matched = stepsMatchedBefore(file, e).map(({ value }) => value);
+  return [...branchTestsOf(file, e), ...withPath([...testOutcomesAt(file, e).map(([test]) => test), ...assertions, ...matched], [])];
+}
+
+/** What a pattern tests. A list counts, as in `%{claims: []}`. */
+const askedIn = (pattern: Expr): readonly Expr[] => [
+  ...testedValuesIn(pattern),
+  ...[...descendants(pattern)].filter(({ kind }) => kind === 'list'),
+];
+
+/** The conditions of `e`, and the lists in its function's heads. A struct counts where it chooses among clauses. */
+function branchTestsOf(file: FileFacts, e: Expr): readonly ValuePart[] {
+  const clauses = functionClauseOf(file, e)?.def.clauses ?? [];
+  const heads = clauses.flatMap(({ clause }) => clause.patterns).flatMap((pattern) => [...descendants(pattern)]);
+  const asked = heads.filter((part) => part.kind === 'list' || (part.kind === 'map' && part.struct && clauses.length > 1));
+  return [...conditionsOf(file, e), ...asked.map((part) => patternAround(file, part))];
 }
 
 /** The fields that decide a test: in its patterns, in the project functions that it calls, and in what was assigned to a tested assign. */
@@ -98,7 +123,7 @@ function fieldsTestedBy(code: Code, start: FileFacts, [test, path]: ValuePart): 
   add(start)([test, path]);
   for (const [e, file] of reached) {
     countSteps();
-    for (const value of directPatternsMatching(file, e).flatMap(testedValuesIn)) add(file)([e, patternAround(file, value)[1]]);
+    for (const value of directPatternsMatching(file, e).flatMap(askedIn)) add(file)([e, patternAround(file, value)[1]]);
     const field = fieldOf(file, e);
     if (field) fields.add(field);
     // The value of a pair is data to store, and the result of a query is no stale struct.
@@ -106,20 +131,27 @@ function fieldsTestedBy(code: Code, start: FileFacts, [test, path]: ValuePart): 
     const isAssign = e.kind === 'field' && fieldOf(file, e.subject) === 'assigns';
     withPath(isAssign ? assignedIn(file, e.name) : field ? [] : inputsOf(file, e), []).forEach(add(file));
     for (const [body, home] of e.kind === 'call' || e.kind === 'capture' ? bodiesCalledBy(code, file, e) : [])
-      for (const result of resultsOf(body)) [...withPath([result], []), ...conditionsOf(home, result)].forEach(add(home));
+      for (const result of resultsOf(body)) [...withPath([result], []), ...branchTestsOf(home, result)].forEach(add(home));
   }
   return [...fields];
 }
 
 const isUpdate = ([e]: ExprInFile): boolean => e.kind === 'call' && e.name.includes('update') && (isRepoCall(e) || isMulti(e));
 
-/** The fields that a call may set in stored rows, itself or through functions of the project. A copy of the same field is no change. */
+/**
+ * The fields that a call may set in stored rows, and the rows that it may delete or insert, itself or through functions of the project. A
+ * copy of the same field is no change.
+ */
 const fieldsSetBy = (code: Code, file: FileFacts, call: Call): ReadonlySet<string> =>
   setFieldsMemo(code, call, () => {
     const updates = isUpdate([call, file]) || exprsRunAcrossFiles(code, bodiesCalledBy(code, file, call)).some(isUpdate);
     const given = updates ? [...dependenciesOf(file, call)].map((e): ExprInFile => [e, file]) : [];
     const assignments = exprsRunAcrossFiles(code, given).flatMap(([e]) => assignmentAt(e) ?? []);
-    return new Set(assignments.flatMap(({ column, value }) => (value.kind === 'field' && value.name === column ? [] : column)));
+    const rows = exprsRunAcrossFiles(code, [[call, file]]).flatMap((at) => rowsChangedAt(code, at));
+    return new Set([
+      ...rows,
+      ...assignments.flatMap(({ column, value }) => (value.kind === 'field' && value.name === column ? [] : column)),
+    ]);
   });
 
 const setFieldsMemo = onceInCode<Call, ReadonlySet<string>>();

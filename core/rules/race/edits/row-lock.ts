@@ -39,6 +39,7 @@ import { fieldOf } from '../analysis/row-checks';
 import { maySetFieldInMemory } from '../analysis/row-history';
 import { fieldUpdates } from '../analysis/row-updates';
 import type { Flag } from '../analysis/stale-flags';
+import { isRowsKey } from '../analysis/stale-rows';
 import { schemaOfRow } from './ecto-query';
 import { hasEffect, hasExternalEffect, isTransaction, transactionAround } from './locking/effects';
 import { risksOf, slowCallIn } from './locking/hazards';
@@ -131,7 +132,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
 export function locksFlag(file: FileFacts, project: ProjectFacts | undefined, given: RowUse, { field, test }: Flag, setter: Call): boolean {
   const use = withNamedAssign(file, given);
   const { row, update, read } = use;
-  if (file.byId[test.id] !== test || !usesVariable(file, test, row)) return false;
+  if (isRowsKey(field) || file.byId[test.id] !== test || !usesVariable(file, test, row)) return false;
   if (!read) return setter === update && fieldsInConflict(file, project, use).includes(field);
   const section = criticalStatementsOf(file, [read, update]);
   return section !== undefined && file.byId[setter.id] === setter && contains(section.range, setter.range);

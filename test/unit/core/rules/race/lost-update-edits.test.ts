@@ -17,6 +17,7 @@ const schema = module(
     field :credits, :integer
     field :welcomed, :boolean
     field :active, :boolean
+    has_many :rewards, Shop.Claim
   end
 
   def changeset(member, attrs), do: cast(member, attrs, [:credits, :welcomed, :active])
@@ -182,6 +183,43 @@ test('the flag may have been copied into an assign', () => {
   const step = `if socket.assigns.open do\n${add}\n${mark}\nend`;
   assert.deepEqual(editsOf(fromAssigns(step, mount('not member.welcomed'))), []);
   assert.notDeepEqual(editsOf(fromAssigns(step, mount('member.active'))), []);
+});
+
+test('no edit is offered behind a row that was loaded earlier, and that the step deletes', () => {
+  const voucher = (body: string, more = '') => fromAssigns(`voucher = socket.assigns.voucher\n${body}`, more);
+  for (const step of [add, addBare])
+    for (const code of [
+      voucher(`if voucher do\n${step}\nRepo.delete!(voucher)\nend`),
+      voucher(`if voucher.member_id == member.id do\n${step}\nRepo.delete!(voucher)\nend`),
+      voucher(`if voucher.valid do\n${step}\nRepo.delete_all(from(c in Shop.Coupon, where: c.id == ^voucher.id))\nend`),
+      voucher(`with %Shop.Coupon{} <- voucher do\n${step}\nspend(socket)\nend`, 'defp spend(s), do: Repo.delete(s.assigns.voucher)'),
+      voucher('if voucher, do: redeem(member, voucher)', `defp redeem(member, v) do\n${step}\nRepo.delete(v)\nend`),
+      `def redeem(member, %Shop.Coupon{} = v) do\n${step}\nRepo.delete(v)\nend\ndef redeem(_, nil), do: :error\n${voucher('redeem(member, voucher)')}`,
+      voucher('redeem(member, voucher)\nRepo.delete(voucher)', `defp redeem(member, v) do\nif v do\n${step}\nend\nend`),
+      fromAssigns(`%{all: all} = socket.assigns\nif all != [] do\n${step}\nEnum.each(all, &Repo.delete/1)\nend`),
+      fromAssigns(`%{all: all} = socket.assigns\nif all != [] do\n${step}\nEnum.each(all, &Repo.delete(&1))\nend`),
+      fromGetter(`v = socket.assigns.voucher\nif v.member_id == member.id do\n${step}\nRepo.delete!(v)\nend`),
+    ]) {
+      assert.deepEqual(editsOf(code), [], code);
+      assert.notDeepEqual(editsOf(code.replace(/Repo\.delete(?:_all|!)?/, 'inspect')), [], code);
+    }
+  assert.notDeepEqual(editsOf(voucher(`if voucher do\n${add}\nRepo.delete!(socket.assigns.draft)\nend`)), []);
+});
+
+test('no edit is offered behind rows that were loaded earlier, if the step inserts one', () => {
+  const mount = 'def mount(_, _, socket), do: {:ok, assign(socket, :taken, Repo.exists?(Shop.Claim))}';
+  const steps = (step: string) => [
+    fromAssigns(`if member.rewards == [] do\n${step}\nend`),
+    fromAssigns(`case member do\n%{rewards: []} ->\n${step}\n_ -> :ok\nend`),
+    fromAssigns(`with [] <- member.rewards do\n${step}\nend`),
+    fromAssigns(`[] = member.rewards\n${step}`),
+    fromAssigns('grant(member)', `defp grant(%Member{rewards: []} = member) do\n${step}\nend`),
+    fromAssigns(`unless socket.assigns.taken do\n${step}\nend`, mount),
+    fromAssigns('grant(member, socket.assigns.claims)', `defp grant(member, old) do\nif old == [] do\n${step}\nend\nend`),
+  ];
+  for (const code of steps(`${addBare}\nRepo.insert!(%Shop.Claim{member_id: member.id})`)) assert.deepEqual(editsOf(code), [], code);
+  for (const code of steps(`${addBare}\nRepo.insert!(%Shop.Entry{member_id: member.id})`)) assert.notDeepEqual(editsOf(code), [], code);
+  assert.deepEqual(editsOf(steps(`${add}\nmember |> Ecto.build_assoc(:rewards) |> Repo.insert!()`)[0] ?? ''), []);
 });
 
 test('a lock is offered if the flag is read, tested and set under it', () => {
