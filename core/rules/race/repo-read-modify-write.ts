@@ -78,7 +78,7 @@ export default {
             return (
               followsStoredCheck(code, file, start, rechecked) ||
               isDecidedByCaller(code, file, update, rechecked) ||
-              followsStaleFlag(code, [update, file], isCovered)
+              followsStaleFlag(code, [update, file], field, isCovered)
             );
           };
           const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>

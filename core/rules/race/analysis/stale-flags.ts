@@ -42,19 +42,20 @@ interface Step {
 }
 
 /**
- * Whether a field is tested on the way to `e`, and set on the same path, by its function or by a caller. `isCovered` says whether the edit
- * makes the test and the call that sets the field atomic.
+ * Whether a field is tested on the way to `e`, and set on the same path, by its function or by a caller. `e` adds to the field `updated`.
+ * `isCovered` says whether the edit makes the test and the call that sets the field atomic.
  */
 export function followsStaleFlag(
   code: Code,
   [e, file]: ExprInFile,
+  updated: string,
   isCovered: (flag: Flag, setter: Call) => boolean,
   below?: Step,
   hops = maxCallDepth,
 ): boolean {
   const clause = functionClauseOf(file, e);
   if (!clause) return false;
-  const own = [...flagsIn(code, file, testsBefore(code, file, e)), ...flagsBehindArguments(code, file, e)];
+  const own = [...flagsIn(code, file, testsBefore(code, file, e)), ...flagsBehindArguments(code, file, e, updated)];
   // In a caller, `below` stands for the call itself, without the branches that the update excludes.
   const onPath = callsIn(file, clause).filter((call) => (call === e ? !below : precedes(file, call, e) || precedes(file, e, call)));
   const flags = [...(below?.flags ?? []), ...own];
@@ -62,7 +63,7 @@ export function followsStaleFlag(
   if (flags.some((flag) => calls.some(([call, home]) => fieldsSetBy(code, home, call).has(flag.field) && !isCovered(flag, call))))
     return true;
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
-  return callers.some((use) => followsStaleFlag(code, use, isCovered, { flags, calls }, hops - 1));
+  return callers.some((use) => followsStaleFlag(code, use, updated, isCovered, { flags, calls }, hops - 1));
 }
 
 const flagsIn = (code: Code, file: FileFacts, tests: readonly ValuePart[]): readonly Flag[] =>
@@ -72,18 +73,25 @@ const flagsIn = (code: Code, file: FileFacts, tests: readonly ValuePart[]): read
 
 const filterPattern = /^(?:Enum|Stream)\.(?:filter|reject|find|split_with|(?:take|drop)_while)$/;
 
-/** The flags that choose the amount or the rows that `e` gets. */
-function flagsBehindArguments(code: Code, file: FileFacts, e: Expr): readonly Flag[] {
+/** The fields that choose the rows that `e` gets, or that make up its amount, as `pending` does in `credits + pending`. */
+function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: string): readonly Flag[] {
   const given = [...dependenciesOf(file, (e.kind === 'capture' && parentOf(file, e)) || e)];
   const tests = given.flatMap((at) =>
     at.kind === 'call' && filterPattern.test(calledName(at))
       ? withPath([at.args.at(-1)], [])
       : (branchEndsOf(at) ?? []).flatMap((end) => conditionsOf(file, end)),
   );
-  // A test of the sum itself is a clamp.
-  const summed = given.flatMap((at) => operandsOfSum(file, at)).map(({ field }) => field);
-  return flagsIn(code, file, tests).filter(({ field }) => !summed.includes(field));
+  const sums = given.filter((at) => operandsOfSum(file, at).length > 0);
+  const amounts = sums.flatMap((test) => fieldsTestedBy(code, file, [test, []]).map((field) => ({ field, test })));
+  // A field that adds to itself is no flag, and a test of it is a clamp.
+  const counters = given.flatMap((at) => assignmentAt(at) ?? []).filter(({ column, value }) => sumsField(file, value, column));
+  return [...flagsIn(code, file, tests), ...amounts].filter(
+    ({ field }) => field !== updated && !counters.some(({ column }) => column === field),
+  );
 }
+
+const sumsField = (file: FileFacts, value: Expr, name: string): boolean =>
+  [...dependenciesOf(file, value)].some((at) => operandsOfSum(file, at).some(({ field }) => field === name));
 
 /** The values that decide whether `e` runs. An earlier match, or call of a project function, counts because it may raise. */
 function testsBefore(code: Code, file: FileFacts, e: Expr): readonly ValuePart[] {

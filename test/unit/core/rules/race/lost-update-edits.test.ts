@@ -164,6 +164,22 @@ test('the flag may choose the amount', () => {
   }
 });
 
+test('the amount may come from a field that the step resets, or from a helper that tests a flag', () => {
+  const update = (amount: string, more = '') => `{:ok, _} = Members.update_member(member, %{credits: member.credits + ${amount}${more}})`;
+  const reset = 'Members.update_member(member, %{pending: 0})';
+  assert.deepEqual(editsOf(fromAssigns(`${update('member.pending')}\n${reset}`)), []);
+  assert.notDeepEqual(editsOf(fromAssigns(update('member.pending'))), []);
+  assert.notDeepEqual(editsOf(fromAssigns(update('1', ', visits: member.visits + 1'))), []);
+  for (const bonus of [
+    'defp bonus(m), do: if(m.welcomed, do: 0, else: 10)',
+    'defp bonus(%{welcomed: false}), do: 10\ndefp bonus(_), do: 0',
+  ]) {
+    const code = (rest: string) => event(`member = socket.assigns.member\n${update('bonus(member)')}\n${rest}`, bonus);
+    assert.deepEqual(editsOf(code(mark)), [], bonus);
+    assert.notDeepEqual(editsOf(code('')), [], bonus);
+  }
+});
+
 test('the flag may choose the rows', () => {
   const grant = '{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})';
   const loops = (filter: string) => [
