@@ -1,12 +1,14 @@
 /** Determines what happens when a unique index refuses an insert. */
 
 import { callSitesIn, runsArgumentAs, stepAt } from '../../../analysis/calls/call-graph';
+import { bodiesCalledBy } from '../../../analysis/calls/callees';
 import { findOnSomeCallPath } from '../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { callsIn, type FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { noteDepth } from '../../../incremental/caps';
 import { changesetModule, changesetSteps, structBuilders } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
 import { repoInsertPattern } from './repo-conditional-inserts';
@@ -16,9 +18,16 @@ import { repoInsertPattern } from './repo-conditional-inserts';
  * call, or a helper that makes one.
  */
 export function lacksUniqueConstraint(code: Code, file: FileFacts, insert: Call): boolean {
+  if (bodiesCalledBy(code, file, insert).some(([body]) => body.kind === 'block' && body.body.length > maxHelperStatements)) {
+    noteDepth(`it follows a changeset only through helpers of up to ${maxHelperStatements} statements`);
+    return false;
+  }
   const { sources, ends, isPartial } = changesetFlow.into(file, insert, code, [insertsPath]);
   return sources.length > 0 && sources.every(({ found }) => found === 'struct') && ends.size === 0 && !isPartial;
 }
+
+/** A helper is traced again for each of its callers. */
+const maxHelperStatements = 50;
 
 /** The path that asks for the changesets which a call inserts, instead of its result. */
 const insertsPath = 'inserts';
