@@ -99,6 +99,16 @@ step('the first step opens an example, whose bug is underlined', async () => {
   await workbench.picture('walkthrough example');
 });
 
+step('the first step leads to the setting that turns off the check of the whole project', async () => {
+  const name = 'Workspace Diagnostics';
+  await workbench.page.locator('.getting-started-step.expanded').getByText(name, { exact: true }).click();
+  pressed.add(name);
+  const settings = workbench.page.locator('.settings-editor');
+  await settings.locator('.setting-item-label', { hasText: name }).waitFor();
+  await workbench.run('View: Close Editor');
+  await settings.waitFor({ state: 'hidden' });
+});
+
 step('the second step fixes the example once, opens it if it is closed, and explains its bug', async () => {
   const fixed = untitled().locator('.view-line', { hasText: /div\(cluster_size,\s2\)\s\+\s1$/ });
   await openWalkthroughStep('fixes');
