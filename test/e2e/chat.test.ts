@@ -232,7 +232,11 @@ step('a finding with a fix does not offer the assistant', () => assertNotOffered
 
 step('an outcome changes only its suspicion, and the hover’s link ends on the page of the failure', async () => {
   const passing = 'test/netsplit/polls.race.exs';
-  const outcome = (line: number, reproduced: boolean, file: string) => ({ path: suspected.path, outcome: { line, reproduced, file } });
+  const outcome = (line: number, reproduced: boolean, file: string) => ({
+    path: suspected.path,
+    suspicions: [],
+    outcome: { line, reproduced, file },
+  });
   const reminder = { ...serious, line: 5, title: 'Each node sends its own reminder' };
   const others = [
     { ...minor, line: 3, rating: 'serious', title: 'Refuted' },
@@ -247,7 +251,7 @@ step('an outcome changes only its suspicion, and the hover’s link ends on the 
       { ...suspected, suspicions: [reminder, ...others] },
       ...refused.map((file) => outcome(8, true, file)),
       outcome(5, true, drillFile),
-      { ...outcome(3, false, passing), suspicions: [] },
+      outcome(3, false, passing),
     ),
   );
   for (const result of results.slice(-5, -2)) assert.match(result, /`file` must be a `.race.exs` or `.drill.exs` file that exists/);
