@@ -342,6 +342,8 @@ step('in a shell without integration, the nodes start after the answer to a ques
   await workbench.picture('local cluster question');
   await answer.click();
   await status('connected').waitFor();
+  // The start ends by showing node a's terminal.
+  await screenOf('a').waitFor();
   await enter('c', '{:key, System.get_env("SHOP_KEY")}', '{:key, "two\\nlines=$HOME"}');
   await workbench.run('Terminal: Kill All Terminals');
   await until(async () => !(await epmdRuns()));
