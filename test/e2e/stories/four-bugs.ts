@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { designPage } from '../design-window';
+import { designPage, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const depotFolder = path.join(folder, 'lib/depot');
@@ -40,10 +40,10 @@ async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.choose((titles[0] ?? '').trim());
 }
 
-async function saveAndRead(file: string, within = depotFolder): Promise<string> {
+async function saveAndRead(file: string): Promise<string> {
   await workbench.page.keyboard.press('Control+s');
   await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
-  return readFileSync(path.join(within, file), 'utf8');
+  return readFileSync(path.join(depotFolder, file), 'utf8');
 }
 
 step('the light bulb of an election opens the wizard for its module, in the project that holds it', async () => {
@@ -64,9 +64,10 @@ step('without a configured cluster size, the election edit leaves a tab stop for
   await workbench.tabStop().waitFor();
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
-  const text = await saveAndRead('standby.ex', path.join(folder, 'yard'));
+  await workbench.page.keyboard.press('Control+s');
+  // Apply has saved the file, so its tab may still look clean.
+  const text = await waitForFileText('yard/standby.ex', '\n  defp cluster_size do\n    5\n  end\n');
   assert.ok(text.includes('\n      leader != nil or state.leader == node() -> {:noreply, %{state | leader: leader}}\n'), text);
-  assert.ok(text.includes('\n  defp cluster_size do\n    5\n  end\n'), text);
 });
 
 step('the quorum edit changes half to a majority', async () => {
