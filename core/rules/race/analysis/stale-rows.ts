@@ -16,7 +16,7 @@ import { fieldOf } from './row-checks';
 import { assignedIn } from './row-history';
 
 /** Stands for rows where a flag has a field. `Shop.Claim`, `claim` and `claims` have the same key. */
-const rowsKey = (name: string): string => `rows ${name.replace(/.*\.|_|s$/g, '').toLowerCase()}`;
+const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|s$/g, '').toLowerCase()}`;
 
 export const isRowsKey = (key: string): boolean => key.startsWith('rows ');
 
