@@ -23,6 +23,8 @@ export interface Workbench {
   hover(): Locator;
   /** Hovers over `at` until all of `seen` are visible. Retries, because VS Code sometimes leaves part of a hover empty. */
   point(at: Locator, ...seen: readonly Locator[]): Promise<void>;
+  /** Moves the pointer away, and waits until no hover is open. */
+  pointAway(): Promise<void>;
   /** Rows of the Problems panel. */
   problems(): Locator;
   /** Fills in the filter of the visible Problems panel, which renders only the rows that fit. */
@@ -97,17 +99,17 @@ export function workbenchOf(page: Page): Workbench {
 
   const hover = () => page.locator('.monaco-hover:visible');
 
+  async function pointAway(): Promise<void> {
+    await page.mouse.move(0, 0);
+    // A status item's hover that is redrawn as the pointer leaves stays open until a key is pressed.
+    await withRetries((timeout) => hover().first().waitFor({ state: 'hidden', timeout }), dismiss);
+  }
+
   const point = (at: Locator, ...seen: readonly Locator[]) =>
-    withRetries(
-      async (timeout) => {
-        await at.hover({ force: true });
-        for (const part of seen) await part.waitFor({ timeout });
-      },
-      async () => {
-        await page.mouse.move(0, 0);
-        await hover().first().waitFor({ state: 'hidden' });
-      },
-    );
+    withRetries(async (timeout) => {
+      await at.hover({ force: true });
+      for (const part of seen) await part.waitFor({ timeout });
+    }, pointAway);
 
   const action = (title: string) => page.locator('.action-widget .action', { hasText: title }).first();
 
@@ -145,6 +147,7 @@ export function workbenchOf(page: Page): Workbench {
     underlined: (severity) => editor.locator(`.squiggly-${severity}`).first(),
     hover,
     point,
+    pointAway,
     problems: () => page.locator('.markers-panel .monaco-list-row'),
     filterProblems: (text) => page.getByPlaceholder(/^Filter \(e\.g\. text/).fill(text),
     status: page.locator('[id="status.languageStatus"]'),

@@ -35,14 +35,14 @@ const projectRow = () => workbench.statusRows().filter({ hasText: /project check
 step('opening a module lists the warnings of a closed config file and a closed Dockerfile, but no info', async () => {
   await workbench.open('application.ex');
   await workbench.run('Problems: Focus on Problems View');
-  await workbench.point(workbench.status, projectRow());
-  await workbench.picture('whole project');
-  await workbench.page.mouse.move(0, 0);
   await workbench.filterProblems('config.exs');
   await problem('oban-orphans-not-rescued').waitFor();
   assert.equal(await problem('oban-notifier-behind-pooler').count(), 0);
   await workbench.filterProblems('Dockerfile');
   await problem('shutdown-signal-lost').waitFor();
+  await workbench.point(workbench.status, projectRow());
+  await workbench.picture('whole project');
+  await workbench.pointAway();
   assert.equal(await workbench.messages().count(), 0);
 });
 
