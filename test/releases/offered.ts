@@ -13,8 +13,14 @@ import { fieldsOf, projectOf } from './contract';
 interface Schema {
   readonly type?: string;
   readonly enum?: readonly string[];
+  readonly required?: readonly string[];
   readonly items?: Schema;
   readonly properties?: Readonly<Record<string, Schema>>;
+}
+
+interface Tool {
+  readonly name: string;
+  readonly inputSchema: Schema;
 }
 
 interface Manifest {
@@ -26,6 +32,7 @@ interface Manifest {
     readonly configuration: Schema | readonly Schema[];
     readonly taskDefinitions: readonly Schema[];
     readonly problemMatchers: readonly { readonly name: string }[];
+    readonly languageModelTools: readonly Tool[];
     readonly chatPromptFiles: readonly { readonly path: string }[];
     readonly snippets: readonly { readonly path: string }[];
   };
@@ -59,6 +66,7 @@ export async function publicNames(t: TestContext): Promise<Readonly<Record<strin
     'MCP tools and arguments': mcp.tools,
     'MCP tools and arguments with --allow-run': mcpWithLab.tools,
     'MCP prompts and arguments': mcp.prompts,
+    'VS Code tools and arguments': contributes.languageModelTools.flatMap(namesOfTool),
     'VS Code prompt files': contributes.chatPromptFiles.flatMap(({ path }) => /^name: (\S+)/m.exec(readFileSync(path, 'utf8'))?.[1] ?? []),
     'commands and flags': flags,
     symptoms: symptoms.map(({ id }) => id),
@@ -71,6 +79,10 @@ function optionsOf({ properties = {} }: Schema, prefix: string): readonly string
     const values = (option.items ?? option).enum ?? [];
     return [`${prefix}${key}:${option.type ?? 'any'}`, ...values.map((value) => `${prefix}${key}=${value}`)];
   });
+}
+
+function namesOfTool({ name, inputSchema }: Tool): readonly string[] {
+  return [`${name}(${inputSchema.required ?? []})`, ...optionsOf(inputSchema, `${name}.`)];
 }
 
 async function commandsAndFlags(cwd: string): Promise<readonly string[]> {
@@ -103,10 +115,7 @@ async function mcpNames(t: TestContext, cwd: string, ...flags: string[]): Promis
   t.after(() => client.close());
   const [{ tools }, { prompts }] = await Promise.all([client.listTools(), client.listPrompts()]);
   return {
-    tools: tools.flatMap(({ name, inputSchema }) => [
-      `${name}(${inputSchema.required ?? []})`,
-      ...optionsOf(inputSchema as Schema, `${name}.`),
-    ]),
+    tools: (tools as readonly Tool[]).flatMap(namesOfTool),
     prompts: prompts.flatMap(({ name, arguments: all = [] }) => [
       `${name}(${all.flatMap((each) => (each.required ? each.name : []))})`,
       ...all.map((each) => `${name}.${each.name}`),
