@@ -50,6 +50,13 @@ test('no raise is claimed if unknown code may add the constraint', () => {
       assert.equal(verdictOf(schema, inHelper), 'quiet', schema);
 });
 
+test('a raise is claimed through a helper of 50 statements, and not through a longer one', () => {
+  const helper = (statements: number) =>
+    `${find('create(name)')}def create(name) do\n${'Logger.info(name)\n'.repeat(statements - 1)}${insert()}\nend`;
+  assert.equal(verdictOf(changeset('validate_required([:name])'), helper(50)), 'raises');
+  assert.equal(verdictOf(changeset('validate_required([:name])'), helper(51)), 'quiet');
+});
+
 const declared = changeset('unique_constraint(:name)');
 const readAgain = (options = '') => find(`with {:error, _} <- ${insert(options)}, do: {:ok, Repo.get_by!(Town, name: name)}`);
 const inTransaction = 'def import(name), do: Repo.transaction(fn -> find(name) end)';
