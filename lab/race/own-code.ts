@@ -61,7 +61,7 @@ export function resolveCalledFunction(name: string, scenario: Scenario, modules:
 /** Whether the scenario's calls, or the code before them in its file, name one of `modules`. */
 export function namesAnyOf(scenario: Scenario, modules: ReadonlySet<string>): boolean {
   // A comment names no module, and neither does the prefix of `alias ShopWeb.{A, B}`.
-  const code = [scenario.prelude, scenario.a, scenario.b].map((part) => part?.text?.replace(/#.*|\b[A-Z][\w.]{0,200}\{/g, ' ') ?? '');
+  const code = [scenario.prelude, scenario.a, scenario.b].map((part) => part?.text?.replace(/#(?!\{).*|\b[A-Z][\w.]{0,200}\{/g, ' ') ?? '');
   const written = code.flatMap((text) => text.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? []);
   return written.some((name) => resolveModule(name, scenario, modules) !== undefined);
 }
