@@ -15,8 +15,8 @@ import { isRepoCall } from './commits';
 import { fieldOf } from './row-checks';
 import { assignedIn } from './row-history';
 
-/** Stands for rows where a flag has a field. `Shop.Claim`, `claim` and `claims` have the same key. */
-const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|s$/g, '').toLowerCase()}`;
+/** Stands for rows where a flag has a field. `Shop.Entry`, `entry` and `entries` have the same key. */
+const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|[eisy]{1,6}$/g, '').toLowerCase()}`;
 
 export const isRowsKey = (key: string): boolean => key.startsWith('rows ');
 

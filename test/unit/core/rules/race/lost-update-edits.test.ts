@@ -238,6 +238,14 @@ test('no edit is offered behind rows that were loaded earlier, if the step inser
   assert.deepEqual(editsOf(steps(`${add}\nmember |> Ecto.build_assoc(:rewards) |> Repo.insert!()`)[0] ?? ''), []);
 });
 
+test('rows are matched with their schema through any regular plural', () => {
+  const grant = (rows: string, schema: string) =>
+    `def grant(member, ${rows}) do\nif ${rows} == [] do\n${addBare}\nRepo.insert!(%Shop.${schema}{})\nend\nend`;
+  assert.deepEqual(editsOf(grant('entries', 'Entry')), []);
+  assert.deepEqual(editsOf(grant('bonuses', 'Bonus')), []);
+  assert.notDeepEqual(editsOf(grant('entries', 'Bonus')), []);
+});
+
 test('a lock is offered if the flag is read, tested and set under it', () => {
   const both = 'unless member.welcomed do\n{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})\nend';
   assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
