@@ -6,7 +6,7 @@ import { queryClausesOf } from '../../../analysis/stores/queries';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { callsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, textOf } from '../../../elixir/facts';
-import { type Call, children, descendants, type Expr, stringValue } from '../../../elixir/ir';
+import { type Call, children, descendants, type Expr, labelOf, stringValue } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
 import { isRepoCall } from './commits';
 
@@ -71,10 +71,18 @@ export function assignmentAt(e: Expr): Pick<Write, 'column' | 'value'> | undefin
   return column && value ? { column, value } : undefined;
 }
 
-/** The calls of a clause that lead to a deletion, and the values that it may write, by column. */
+/** Whether the call runs raw SQL that is not known to be a `SELECT`. It may then set any field, and delete or insert any row. */
+export function mayWriteBySql([e, file]: ExprInFile): boolean {
+  if (e.kind !== 'call' || !/^query(?:_many)?!?$/.test(e.name)) return false;
+  const sql = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepoCall(e) ? e.args[0] : undefined;
+  return sql !== undefined && !/^\s*select\s/i.test(labelOf(definitionOf(file, sql)));
+}
+
+/** The calls of a clause that may lead to a deletion, and the values that it may write, by column. */
 const effectsOf = (code: Code, file: FileFacts, clause: FunctionClause) =>
   effectsMemo(code, clause, () => {
-    const deletes = ([e]: ExprInFile) => e.kind === 'call' && e.name.startsWith('delete') && (isRepoCall(e) || e.module === 'Ecto.Multi');
+    const deletes = ([e, home]: ExprInFile) =>
+      mayWriteBySql([e, home]) || (e.kind === 'call' && e.name.startsWith('delete') && (isRepoCall(e) || e.module === 'Ecto.Multi'));
     const run = exprsRunAcrossFiles(code, [[clause.clause.body, file]]);
     const writes = run.flatMap(([at, home]): Write | [] => {
       const set = assignmentAt(at);

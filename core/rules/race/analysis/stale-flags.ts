@@ -19,11 +19,11 @@ import { branchEndsOf, dependenciesOf, inputsOf, precedes, resultsOf } from '../
 import { patternAround, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, calledName, children, descendants, type Expr } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
-import { assignmentAt } from './lookup-filters';
+import { assignmentAt, mayWriteBySql } from './lookup-filters';
 import { fieldOf } from './row-checks';
 import { assignedIn } from './row-history';
 import { operandsOfSum } from './row-updates';
@@ -60,8 +60,10 @@ export function followsStaleFlag(
   const onPath = callsIn(file, clause).filter((call) => (call === e ? !below : precedes(file, call, e) || precedes(file, e, call)));
   const flags = [...(below?.flags ?? []), ...own];
   const calls = [...(below?.calls ?? []), ...onPath.map((call) => [call, file] as const)];
-  if (flags.some((flag) => calls.some(([call, home]) => fieldsSetBy(code, home, call).has(flag.field) && !isCovered(flag, call))))
-    return true;
+  for (const [call, home] of flags.length > 0 ? calls : []) {
+    const set = fieldsSetBy(code, home, call);
+    if (flags.some((flag) => (set === 'any' || set.has(flag.field)) && !isCovered(flag, call))) return true;
+  }
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
   return callers.some((use) => followsStaleFlag(code, use, updated, isCovered, { flags, calls }, hops - 1));
 }
@@ -82,7 +84,8 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: str
       : (branchEndsOf(at) ?? []).flatMap((end) => conditionsOf(file, end)),
   );
   const sums = given.filter((at) => operandsOfSum(file, at).length > 0);
-  const amounts = sums.flatMap((test) => fieldsTestedBy(code, file, [test, []]).map((field) => ({ field, test })));
+  const operands = sums.flatMap(children).filter((operand) => fieldOf(file, operand) !== updated);
+  const amounts = operands.flatMap((test) => fieldsTestedBy(code, file, [test, []]).map((field) => ({ field, test })));
   // A field that adds to itself is no flag, and a test of it is a clamp.
   const counters = given.flatMap((at) => assignmentAt(at) ?? []).filter(({ column, value }) => sumsField(file, value, column));
   return [...flagsIn(code, file, tests), ...amounts].filter(
@@ -150,16 +153,18 @@ const isUpdate = ([e]: ExprInFile): boolean => e.kind === 'call' && e.name.inclu
  * The fields that a call may set in stored rows, and the rows that it may delete or insert, itself or through functions of the project. A
  * copy of the same field is no change.
  */
-const fieldsSetBy = (code: Code, file: FileFacts, call: Call): ReadonlySet<string> =>
+const fieldsSetBy = (code: Code, file: FileFacts, call: Call): ReadonlySet<string> | 'any' =>
   setFieldsMemo(code, call, () => {
+    const run = exprsRunAcrossFiles(code, [[call, file]]);
+    if (run.some(mayWriteBySql)) return 'any';
     const updates = isUpdate([call, file]) || exprsRunAcrossFiles(code, bodiesCalledBy(code, file, call)).some(isUpdate);
     const given = updates ? [...dependenciesOf(file, call)].map((e): ExprInFile => [e, file]) : [];
     const assignments = exprsRunAcrossFiles(code, given).flatMap(([e]) => assignmentAt(e) ?? []);
-    const rows = exprsRunAcrossFiles(code, [[call, file]]).flatMap((at) => rowsChangedAt(code, at));
+    const rows = run.flatMap((at) => rowsChangedAt(code, at));
     return new Set([
       ...rows,
       ...assignments.flatMap(({ column, value }) => (value.kind === 'field' && value.name === column ? [] : column)),
     ]);
   });
 
-const setFieldsMemo = onceInCode<Call, ReadonlySet<string>>();
+const setFieldsMemo = onceInCode<Call, ReadonlySet<string> | 'any'>();

@@ -246,6 +246,25 @@ test('rows are matched with their schema through any regular plural', () => {
   assert.notDeepEqual(editsOf(grant('entries', 'Bonus')), []);
 });
 
+test('raw SQL may outdate any check, unless it is a SELECT', () => {
+  const write = '"UPDATE members SET welcomed = true WHERE id = $1"';
+  const behindFlag = (step: string, sql: string) =>
+    fromAssigns(`unless member.welcomed do\n${step}\n${sql}\nend`, 'defp run(sql, id), do: Repo.query(sql, [id])');
+  for (const step of [add, addBare]) {
+    for (const sql of [`Repo.query!(${write}, [id])`, `Ecto.Adapters.SQL.query(Repo, ${write}, [id])`, `run(${write}, id)`]) {
+      assert.deepEqual(editsOf(behindFlag(step, sql)), [], sql);
+      assert.notDeepEqual(editsOf(fromAssigns(`${step}\n${sql}`, 'defp run(sql, id), do: Repo.query(sql, [id])')), [], sql);
+    }
+    assert.notDeepEqual(editsOf(behindFlag(step, 'Repo.query!("SELECT count(*) FROM members")')), []);
+    const behindLookup = (sql: string) =>
+      fromAssigns(`v = Repo.get!(Shop.Coupon, id)\n${step}\nRepo.query!("${sql} WHERE id = $1", [v.id])`);
+    assert.deepEqual(editsOf(behindLookup('DELETE FROM coupons')), []);
+    assert.notDeepEqual(editsOf(behindLookup('SELECT code FROM coupons')), []);
+  }
+  const underLock = fromGetter(`unless member.welcomed do\n${addBare}\nRepo.query!(${write}, [id])\nend`);
+  assert.match(editsOf(underLock)[0] ?? '', /FOR NO KEY UPDATE/);
+});
+
 test('a lock is offered if the flag is read, tested and set under it', () => {
   const both = 'unless member.welcomed do\n{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})\nend';
   assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
