@@ -8,6 +8,7 @@ import { maxCallDepth } from '../../../analysis/calls/call-graph';
 import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/callees';
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
+import { parameterIndexOf } from '../../../analysis/values/bindings';
 import {
   conditionsOf,
   statementsBefore,
@@ -25,9 +26,9 @@ import { isMulti } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
 import { assignmentAt, mayWriteBySql } from './lookup-filters';
 import { fieldOf } from './row-checks';
-import { assignedIn } from './row-history';
+import { argumentsOf, assignedIn } from './row-history';
 import { operandsOfSum } from './row-updates';
-import { loadedRowsBehind, rowsChangedAt } from './stale-rows';
+import { deletedKey, loadedRowsBehind, rowsChangedAt } from './stale-rows';
 
 /** A field that `test` reads, or the key of rows that it reads. */
 export interface Flag {
@@ -56,8 +57,11 @@ export function followsStaleFlag(
   const clause = functionClauseOf(file, e);
   if (!clause) return false;
   const own = [...flagsIn(code, file, testsBefore(code, file, e)), ...flagsBehindArguments(code, file, e, updated)];
+  const claims = claimsBefore(file, e);
   // In a caller, `below` stands for the call itself, without the branches that the update excludes.
-  const onPath = callsIn(file, clause).filter((call) => (call === e ? !below : precedes(file, call, e) || precedes(file, e, call)));
+  const onPath = callsIn(file, clause).filter((call) =>
+    call === e ? !below : !claims.includes(call) && (precedes(file, call, e) || precedes(file, e, call)),
+  );
   const flags = [...(below?.flags ?? []), ...own];
   const calls = [...(below?.calls ?? []), ...onPath.map((call) => [call, file] as const)];
   for (const [call, home] of flags.length > 0 ? calls : []) {
@@ -67,6 +71,12 @@ export function followsStaleFlag(
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
   return callers.some((use) => followsStaleFlag(code, use, updated, isCovered, { flags, calls }, hops - 1));
 }
+
+/** The earlier calls of `Repo.delete/1`. It raises if the row is gone, so only one of two requests gets to `e`. */
+const claimsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
+  [...statementsBefore(file, e), ...stepsMatchedBefore(file, e).map(({ value }) => value)]
+    .map((at) => (at.kind === 'match' ? at.value : at))
+    .filter((at) => at.kind === 'call' && isRepoCall(at) && /^delete!?$/.test(at.name) && at.args.length === 1);
 
 const flagsIn = (code: Code, file: FileFacts, tests: readonly ValuePart[]): readonly Flag[] =>
   tests.flatMap((part) =>
@@ -85,12 +95,21 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: str
   );
   const sums = given.filter((at) => operandsOfSum(file, at).length > 0);
   const operands = sums.flatMap(children).filter((operand) => fieldOf(file, operand) !== updated);
-  const amounts = operands.flatMap((test) => fieldsTestedBy(code, file, [test, []]).map((field) => ({ field, test })));
+  const amounts = operands.flatMap((test) => sourcesOfAmount(code, [test, file]).map((field) => ({ field, test })));
   // A field that adds to itself is no flag, and a test of it is a clamp.
   const counters = given.flatMap((at) => assignmentAt(at) ?? []).filter(({ column, value }) => sumsField(file, value, column));
   return [...flagsIn(code, file, tests), ...amounts].filter(
     ({ field }) => field !== updated && !counters.some(({ column }) => column === field),
   );
+}
+
+/** The fields that make up an amount, also where a caller passes it, and its rows. A row that is inserted with its amount is new. */
+function sourcesOfAmount(code: Code, [amount, file]: ExprInFile): readonly string[] {
+  const def = functionClauseOf(file, amount)?.def;
+  const indexes = [...dependenciesOf(file, amount)].flatMap((part) => parameterIndexOf(file, part) ?? []);
+  const passed = def ? indexes.flatMap((index) => argumentsOf(code, file, def, index)) : [];
+  const fields = [[amount, file] as const, ...passed].flatMap(([value, home]) => fieldsTestedBy(code, home, [value, []]));
+  return [...fields, ...loadedRowsBehind(code, [amount, file]).map(deletedKey)];
 }
 
 const sumsField = (file: FileFacts, value: Expr, name: string): boolean =>

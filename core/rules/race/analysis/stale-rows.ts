@@ -18,6 +18,9 @@ import { assignedIn } from './row-history';
 /** Stands for rows where a flag has a field. `Shop.Entry`, `entry` and `entries` have the same key. */
 const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|[eisy]{1,6}$/g, '').toLowerCase()}`;
 
+/** The key of such rows where only their deletion counts. */
+export const deletedKey = (key: string): string => `${key} deleted`;
+
 export const isRowsKey = (key: string): boolean => key.startsWith('rows ');
 
 /** The assigns and parameters behind a value, and the schemas that they were loaded from. */
@@ -62,11 +65,9 @@ export function rowsChangedAt(code: Code, [e, file]: ExprInFile): readonly strin
   if (!isEcto || !subject || !/^(?:delete|insert)/.test(e.name)) return [];
   const { schema } = queryOf(file, subject, code);
   const holders = code.gather(['schema'], associationsIn).flatMap(({ field, targets }) => (targets.includes(schema ?? '') ? field : []));
-  return [
-    ...holders,
-    ...(schema ? [rowsKey(schema)] : []),
-    ...(e.name.startsWith('delete') ? loadedRowsBehind(code, [subject, file]) : []),
-  ];
+  const rows = [...holders, ...(schema ? [rowsKey(schema)] : [])];
+  if (e.name.startsWith('insert')) return rows;
+  return [...rows, ...loadedRowsBehind(code, [subject, file])].flatMap((key) => [key, deletedKey(key)]);
 }
 
 const associationsIn = (file: FileFacts) =>

@@ -265,6 +265,32 @@ test('raw SQL may outdate any check, unless it is a SELECT', () => {
   assert.match(editsOf(underLock)[0] ?? '', /FOR NO KEY UPDATE/);
 });
 
+test('the amount may come from a row that the step deletes, or from a field that a caller passes and resets', () => {
+  const update = (amount: string) => `Members.update_member(member, %{credits: member.credits + ${amount}})`;
+  const redeem = (rest: string) => `def redeem(member, %Shop.Coupon{} = coupon) do\n${update('coupon.value')}\n${rest}\nend`;
+  assert.deepEqual(editsOf(redeem('Repo.delete!(coupon)')), []);
+  for (const rest of ['Repo.insert!(coupon)', 'Repo.delete!(member.draft)']) assert.notDeepEqual(editsOf(redeem(rest)), [], rest);
+  const pay = (field: string) =>
+    fromAssigns(
+      `pay(member, member.pending)\nMembers.update_member(member, %{${field}: 0})`,
+      `defp pay(member, n) do\n${update('n')}\nend`,
+    );
+  assert.deepEqual(editsOf(pay('pending')), []);
+  assert.notDeepEqual(editsOf(pay('visits')), []);
+});
+
+test('a row that is deleted before the update lets only one request through, so the edit stays', () => {
+  const redeem = (body: string) => fromAssigns(`voucher = socket.assigns.voucher\nif voucher do\n${body}\nend`);
+  for (const body of [`Repo.delete!(voucher)\n${addBare}`, `with {:ok, _} <- Repo.delete(voucher), do: ${addBare}`])
+    assert.notDeepEqual(editsOf(redeem(body)), [], body);
+  for (const first of [
+    'Repo.delete!(voucher, allow_stale: true)',
+    'Repo.delete_all(from(c in Shop.Coupon, where: c.id == ^voucher.id))',
+    'try do\nRepo.delete!(voucher)\nrescue\n_ -> :ok\nend',
+  ])
+    assert.deepEqual(editsOf(redeem(`${first}\n${addBare}`)), [], first);
+});
+
 test('a lock is offered if the flag is read, tested and set under it', () => {
   const both = 'unless member.welcomed do\n{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})\nend';
   assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
