@@ -1,7 +1,7 @@
 /** Matches rows that were loaded earlier, such as a voucher in the assigns, with the deletes and inserts that outdate them. */
 
 import { exprsRunAcrossFiles } from '../../../analysis/calls/callees';
-import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
+import type { ExprInFile } from '../../../analysis/calls/references';
 import { queryOf } from '../../../analysis/stores/queries';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingCreatedBy, parameterIndexOf } from '../../../analysis/values/bindings';
@@ -13,7 +13,7 @@ import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { isRepoCall } from './commits';
 import { fieldOf } from './row-checks';
-import { assignedIn } from './row-history';
+import { argumentsOf, assignedIn } from './row-history';
 
 /** Stands for rows where a flag has a field. `Shop.Entry`, `entry` and `entries` have the same key. */
 const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|[eisy]{1,6}$/g, '').toLowerCase()}`;
@@ -32,11 +32,7 @@ export function loadedRowsBehind(code: Code, value: ExprInFile): readonly string
     const isAssign = inputsOf(file, e).some((from) => from.kind === 'field' && from.name === 'assigns');
     const assign = isAssign ? fieldOf(file, e) : undefined;
     const [index, def] = [parameterIndexOf(file, e) ?? parameterAt(file, e)?.index, functionClauseOf(file, e)?.def];
-    const uses = index !== undefined && def ? referencesTo(code, file, def) : [];
-    for (const [use, home] of uses) {
-      const given = use.kind === 'call' ? use.args[index ?? 0] : parentOf(home, use);
-      if (given) reached.set(given, home);
-    }
+    if (index !== undefined && def) for (const [given, home] of argumentsOf(code, file, def, index)) reached.set(given, home);
     if (assign) names.push(assign, ...assignedIn(file, assign).flatMap((given) => schemasReadBy(code, file, given)));
     else if (e.kind === 'variable' && (index !== undefined || bindingCreatedBy(file, e)?.source.from === 'parameter'))
       names.push(e.name, queryOf(file, e, code).schema ?? e.name);
