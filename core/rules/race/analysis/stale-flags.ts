@@ -34,6 +34,8 @@ import { deletedKey, loadedRowsBehind, rowsChangedAt } from './stale-rows';
 export interface Flag {
   readonly field: string;
   readonly test: Expr;
+  /** A call that sets a field of this name, but in another row. */
+  readonly except?: Expr;
 }
 
 /** The tests and the calls on one path to an update, in its function and in the callers that were followed so far. */
@@ -66,7 +68,7 @@ export function followsStaleFlag(
   const calls = [...(below?.calls ?? []), ...onPath.map((call) => [call, file] as const)];
   for (const [call, home] of flags.length > 0 ? calls : []) {
     const set = fieldsSetBy(code, home, call);
-    if (flags.some((flag) => (set === 'any' || set.has(flag.field)) && !isCovered(flag, call))) return true;
+    if (flags.some((flag) => call !== flag.except && (set === 'any' || set.has(flag.field)) && !isCovered(flag, call))) return true;
   }
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
   return callers.some((use) => followsStaleFlag(code, use, updated, isCovered, { flags, calls }, hops - 1));
@@ -94,13 +96,16 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: str
       : (branchEndsOf(at) ?? []).flatMap((end) => conditionsOf(file, end)),
   );
   const sums = given.filter((at) => operandsOfSum(file, at).length > 0);
-  const operands = sums.flatMap(children).filter((operand) => fieldOf(file, operand) !== updated);
+  // In `to.credits + from.credits`, the amount is the same field of another row.
+  const moves = sums.filter((sum) => operandsOfSum(file, sum).filter(({ field }) => field === updated).length > 1);
+  const operands = sums.flatMap((sum) => children(sum).filter((operand) => moves.includes(sum) || fieldOf(file, operand) !== updated));
   const amounts = operands.flatMap((test) => sourcesOfAmount(code, [test, file]).map((field) => ({ field, test })));
   // A field that adds to itself is no flag, and a test of it is a clamp.
   const counters = given.flatMap((at) => assignmentAt(at) ?? []).filter(({ column, value }) => sumsField(file, value, column));
-  return [...flagsIn(code, file, tests), ...amounts].filter(
+  const flags = [...flagsIn(code, file, tests), ...amounts].filter(
     ({ field }) => field !== updated && !counters.some(({ column }) => column === field),
   );
+  return [...flags, ...moves.map((test) => ({ field: updated, test, except: e }))];
 }
 
 /** The fields that make up an amount, also where a caller passes it, and its rows. A row that is inserted with its amount is new. */

@@ -279,6 +279,13 @@ test('the amount may come from a row that the step deletes, or from a field that
   assert.notDeepEqual(editsOf(pay('visits')), []);
 });
 
+test('the amount may be the same field of another row, which the step empties', () => {
+  const merge = (rest: string) =>
+    `def merge(member, %Shop.Member{} = old) do\nMembers.update_member(member, %{credits: member.credits + old.credits})\n${rest}\nend`;
+  for (const rest of ['Members.update_member(old, %{credits: 0})', 'Repo.delete!(old)']) assert.deepEqual(editsOf(merge(rest)), [], rest);
+  for (const rest of ['', 'Members.update_member(old, %{visits: 0})']) assert.notDeepEqual(editsOf(merge(rest)), [], rest);
+});
+
 test('a row that is deleted before the update lets only one request through, so the edit stays', () => {
   const redeem = (body: string) => fromAssigns(`voucher = socket.assigns.voucher\nif voucher do\n${body}\nend`);
   for (const body of [`Repo.delete!(voucher)\n${addBare}`, `with {:ok, _} <- Repo.delete(voucher), do: ${addBare}`])
