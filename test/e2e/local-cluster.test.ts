@@ -331,6 +331,18 @@ step('Stop leaves no node and no epmd', async () => {
   await workbench.run('Terminal: Kill All Terminals');
 });
 
+step('Cancel stops the nodes that have started so far', async () => {
+  const hangs = 'if node() == :"b@127.0.0.1", do: Process.sleep(:infinity)\nchildren =';
+  const restore = change('lib/shop/application.ex', 'children =', hangs);
+  await start();
+  await until(async () => (await epmdRuns()) && 'b' in portsOfNodes());
+  await workbench.messages().filter({ hasText: 'waiting for node b' }).getByRole('button', { name: 'Cancel' }).click();
+  await until(async () => !(await epmdRuns()));
+  await status('').waitFor({ state: 'hidden' });
+  restore();
+  await workbench.run('Terminal: Kill All Terminals');
+});
+
 step('in a shell without integration, the nodes start after the answer to a question that stays', async () => {
   // Powerlevel10k turns the integration off like this.
   const restore = change('../home/.bashrc', /^/, 'unset VSCODE_SHELL_INTEGRATION\n');

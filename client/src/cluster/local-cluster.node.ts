@@ -98,9 +98,13 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
           project = root;
           epmd.isOurs ||= (await registeredNames()) === undefined;
           const owners: Owner[] = [];
-          for (const name of missing) {
-            waitsFor(`node ${name}`);
-            owners.push(await startNode(root, name, variables, token));
+          try {
+            for (const name of missing) {
+              waitsFor(`node ${name}`);
+              owners.push(await startNode(root, name, variables, token));
+            }
+          } finally {
+            if (token.isCancellationRequested) await stop(root, missing);
           }
           for (const owner of owners) owner.send('connect');
         });
