@@ -55,6 +55,7 @@ export function verifyAdvice(ending: NextStepContext, hasFile: boolean): string 
   const { parsed, host, root, saved } = ending;
   if (repositoryOf(root) === undefined) return rerunAdvice(ending);
   if (saved.length > 0) return `After your fix, run ${formatProjectCommand(ending, 'verify')}.`;
+  if (!hasFile && parsed.has('save')) return rerunAdvice(ending);
   if (!hasFile) return `Add \`--save\`, and after your fix run ${formatProjectCommand(ending, 'verify')}.`;
   return `After your fix, run ${formatCommand(['verify', ...parsed.positionals, ...flagsToArguments(parsed, reproductionFlags)], host.env)}.`;
 }

@@ -21,7 +21,9 @@ export function saveFiles(
       let n = 1;
       while (existsSync(numbered(n)) && readFileSync(numbered(n), 'utf8') !== text) n++;
       mkdirSync(path.dirname(resolveWriteTarget(numbered(n), root)), { recursive: true });
-      if (writeFile(numbered(n), text, 'nothing', root)) saved.push(relativePath(host.cwd, numbered(n)));
+      const shown = relativePath(host.cwd, numbered(n));
+      if (writeFile(numbered(n), text, 'nothing', root)) saved.push(shown);
+      else if (!saved.includes(shown)) host.note(`${shown} already has this ${kind}.`);
     });
   }
   return saved;

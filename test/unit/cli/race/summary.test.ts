@@ -108,6 +108,7 @@ test('the advised next command keeps --project, --offline and the `mix` prefix, 
   assert.equal(verifyAdvice(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
   assert.match(verifyAdvice(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
   assert.match(verifyAdvice(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
+  assert.equal(verifyAdvice(endingOf(['--from-tests', '--save']), false), 'After your fix, run `netsplit race --from-tests --save`.');
   assert.equal(rerunAdvice(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
 });
 
