@@ -10,7 +10,7 @@ import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
 import { applicationOf } from './mix-file';
 import { underscored } from './names';
-import { obanFiles } from './oban/instance';
+import { mayImportOban, obanFiles } from './oban/instance';
 import { localConfigName, runtimeConfigPathIn } from './release-config';
 import { maskLiterals, slice } from './source';
 import { probePathOf } from './startup-probe/probe';
@@ -97,7 +97,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     now,
     files,
   };
-  return { ...facts, ...clusterAnswersOf(facts) };
+  return { ...facts, ...clusterAnswersOf(facts), ...((await mayImportOban(facts, read)) && { mayImportOban: true }) };
 }
 
 /** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */

@@ -116,6 +116,8 @@ export interface ProjectFacts {
   readonly pubsub?: string;
   /** Set if core has not read this project, as while the server is down. Its dependencies, children and nodes are then unknown. */
   readonly isUnread?: true;
+  /** Set if the configuration imports a file that may have further options of Oban. */
+  readonly mayImportOban?: true;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
   /** The same, for a discovery that no file turns on. A platform's secret still may. */

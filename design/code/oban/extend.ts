@@ -2,7 +2,7 @@
 import { hasServiceKeys } from '../../../core/libraries/oban';
 import { applyEdits, indentationAt } from '../../../core/text/positions';
 import { joinWithAnd } from '../../../core/text/words';
-import { configPathsOf, type Setting } from '../config-file';
+import type { Setting } from '../config-file';
 import { mixDependenciesIn } from '../mix-file';
 import type { InstallTarget } from '../recipe';
 import { asList, keywordIn, listAt, maskLiterals, slice, withItems } from '../source';
@@ -52,7 +52,7 @@ export function extendInstance({ name = 'Oban', config, inline }: ObanInstance, 
   // Queue and plugin lists in code are not merged with configured ones, so extending the configuration would not work.
   const hasLists = /\b(?:queues|plugins|crontab|cron|lifeline):|:(?:queues|plugins|cron|lifeline)\b/.test(inline);
   const canEdit = settings.length > 0 && !hasLists;
-  const isAllRead = !callsUnreadCode(inline) && !importsUnreadFile(target) && settings.every((one) => isLiteral(one, target));
+  const isAllRead = !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every((one) => isLiteral(one, target));
 
   const add = (need: Need): boolean => {
     if (need === 'queue') return addToLists(config, 'queues', queueEntry, isAllRead, target);
@@ -97,12 +97,6 @@ function turnedOffNotes(place: string, code: string, job: string | undefined): r
 
 /** Whether options in code pass through a function of another module, which may add a plugin. */
 const callsUnreadCode = (inline: string): boolean => /(?<![\w.])(?!(?:Application|Keyword|System)\.)[A-Z][\w.]*\.[a-z]/.test(inline);
-
-/** Whether the configuration of production imports a file other than that of its environment. */
-function importsUnreadFile({ project, draft }: InstallTarget): boolean {
-  const unread = /^[^#\n]*\bimport_config\b(?![ (]*"(?:#\{[^}]*\}|dev|test|prod)\.exs")/m;
-  return configPathsOf(project).some((path) => !/\/(?:dev|test)\.exs$/.test(path) && unread.test(draft.read(path) ?? ''));
-}
 
 /** Whether a setting is a keyword list, and its `plugins:`, if any, are `false` or a list of modules that are written out. */
 function isLiteral({ path, options, value }: Setting, target: InstallTarget): boolean {

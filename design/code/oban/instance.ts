@@ -1,9 +1,9 @@
 /** The instances of Oban that a project has: what they are called, and where their options are. */
-import type { Setting } from '../config-file';
+import { configPathsOf, type Setting } from '../config-file';
 import { underscored } from '../names';
 import type { InstallTarget } from '../recipe';
 import { closingOffset, keywordIn, maskLiterals, moduleAt, slice, splitTopLevel, statementFrom, withoutAliases } from '../source';
-import type { MixProjectReader } from '../types';
+import type { MixProjectReader, ProjectFacts } from '../types';
 
 export interface ObanInstance {
   /** The instance's name, `Oban` by default. Undefined if it is computed or its options were not found. */
@@ -42,6 +42,17 @@ export async function obanFiles(
       found.set(path, text);
   }
   return found;
+}
+
+/** Whether the configuration of production imports a further file that is unknown, or may have options of Oban. */
+export async function mayImportOban(project: ProjectFacts, read: MixProjectReader['read']): Promise<boolean> {
+  const imports = /^[^#\n]*\bimport_config\b(?![ (]*"(?:#\{[^}]*\}|dev|test|prod)\.exs")[ (]*(?:"([\w.-]+)")?/gm;
+  for (const path of configPathsOf(project).filter((path) => !/\/(?:dev|test)\.exs$/.test(path)))
+    for (const [, name] of (project.files.get(path) ?? '').matchAll(imports)) {
+      const text = name && (await read(`${path.slice(0, path.lastIndexOf('/') + 1)}${name}`));
+      if (text === undefined || /Oban|\b(?:queues|plugins|cron|crontab|lifeline|import_config|eval_file)\b/.test(text)) return true;
+    }
+  return false;
 }
 
 /** Returns the project's Oban instances: started ones first, and within each group the one with the default name first. */

@@ -8,6 +8,7 @@ type Files = Readonly<Record<string, string>>;
 
 const entry = '{"0 3 * * *", Shop.Mail, args: %{id: "nightly"}}';
 const config = (options: string) => `import Config\n\nconfig :shop, Oban, ${options}\n`;
+const importing = (files: Files): Files => ({ 'config/prod.exs': 'import Config\nimport_config "jobs.exs"\n', ...files });
 const lock = (version: string): Files => ({ 'mix.lock': `%{"oban": {:hex, :oban, "${version}", "a"}}` });
 
 function project(files: Files, child = '{Oban, Application.fetch_env!(:shop, Oban)}', requirement = '~> 2.18'): Files {
@@ -53,7 +54,10 @@ test('where a list of plugins cannot be read, none is added, and a step without 
       project(runtime('plugins: [Oban.Plugins.Pruner | more]')),
       project(runtime('plugins: [Oban.Plugins.Pruner, schedule]')),
       project(runtime('plugins: [Shop.Jobs.schedule()]')),
-      project({ 'config/prod.exs': 'import Config\nimport_config "jobs.exs"\n' }),
+      project(importing({})),
+      project(importing({ 'config/jobs.exs': config('plugins: [Oban.Plugins.Lifeline]') })),
+      project(importing({ 'config/jobs.exs': 'import Config\nimport_config "more.exs"\n' })),
+      project({ 'config/prod.exs': 'import Config\nimport_config name\n' }),
       project({}, '{Oban, Core.with_plugins(Application.fetch_env!(:shop, Oban))}'),
       project({}, '{Oban, Keyword.put(Application.fetch_env!(:shop, Oban), :plugins, plugins)}'),
     ]) {
@@ -68,6 +72,12 @@ test('a list that is written out is extended, also beside the usual import and a
   const own = config('repo: Shop.Repo, queues: [default: 5], plugins: [Shop.Audit, {Oban.Plugins.Pruner, max_age: age}]');
   const { edited, notes } = await generate(project({ 'config/config.exs': `${own}import_config "#{config_env()}.exs"\n` }));
   assert.match(edited['config/config.exs'] ?? '', /max_age: age\},\s+\{Oban\.Plugins\.Lifeline, .*\s+\{Oban\.Plugins\.Cron, /);
+  assert.doesNotMatch(notes, /Make sure that it has/);
+});
+
+test('an imported file that has no options of Oban does not prevent the edits', async () => {
+  const { edited, notes } = await generate(project(importing({ 'config/jobs.exs': 'import Config\nconfig :shop, :search, size: 5\n' })));
+  assert.match(edited['config/config.exs'] ?? '', /Oban\.Plugins\.Lifeline, .*\s+\{Oban\.Plugins\.Cron, /);
   assert.doesNotMatch(notes, /Make sure that it has/);
 });
 
