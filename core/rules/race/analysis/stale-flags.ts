@@ -8,7 +8,7 @@ import { maxCallDepth } from '../../../analysis/calls/call-graph';
 import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/callees';
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { parameterIndexOf } from '../../../analysis/values/bindings';
+import { parameterBehind, parameterIndexOf } from '../../../analysis/values/bindings';
 import {
   conditionsOf,
   statementsBefore,
@@ -28,7 +28,7 @@ import { assignmentAt, mayWriteBySql } from './lookup-filters';
 import { fieldOf } from './row-checks';
 import { argumentsOf, assignedIn } from './row-history';
 import { operandsOfSum } from './row-updates';
-import { deletedKey, loadedRowsBehind, rowsChangedAt } from './stale-rows';
+import { deletedKey, isDeletedKey, loadedRowsBehind, rowsChangedAt } from './stale-rows';
 
 /** A field that `test` reads, or the key of rows that it reads. */
 export interface Flag {
@@ -68,7 +68,9 @@ export function followsStaleFlag(
   const calls = [...(below?.calls ?? []), ...onPath.map((call) => [call, file] as const)];
   for (const [call, home] of flags.length > 0 ? calls : []) {
     const set = fieldsSetBy(code, home, call);
-    if (flags.some((flag) => call !== flag.except && (set === 'any' || set.has(flag.field)) && !isCovered(flag, call))) return true;
+    // Any parameter has a key for its deletion, also a plain number, so raw SQL is no evidence of that.
+    const isSet = ({ field }: Flag) => (set === 'any' ? !isDeletedKey(field) : set.has(field));
+    if (flags.some((flag) => call !== flag.except && isSet(flag) && !isCovered(flag, call))) return true;
   }
   const callers = hops > 0 ? referencesTo(code, file, clause.def) : [];
   return callers.some((use) => followsStaleFlag(code, use, updated, isCovered, { flags, calls }, hops - 1));
@@ -97,7 +99,7 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: str
   );
   const sums = given.filter((at) => operandsOfSum(file, at).length > 0);
   // In `to.credits + from.credits`, the amount is the same field of another row.
-  const moves = sums.filter((sum) => operandsOfSum(file, sum).filter(({ field }) => field === updated).length > 1);
+  const moves = sums.filter((sum) => children(sum).filter((part) => sourcesOfAmount(code, [part, file]).includes(updated)).length > 1);
   const operands = sums.flatMap((sum) => children(sum).filter((operand) => moves.includes(sum) || fieldOf(file, operand) !== updated));
   const amounts = operands.flatMap((test) => sourcesOfAmount(code, [test, file]).map((field) => ({ field, test })));
   // A field that adds to itself is no flag, and a test of it is a clamp.
@@ -111,10 +113,19 @@ function flagsBehindArguments(code: Code, file: FileFacts, e: Expr, updated: str
 /** The fields that make up an amount, also where a caller passes it, and its rows. A row that is inserted with its amount is new. */
 function sourcesOfAmount(code: Code, [amount, file]: ExprInFile): readonly string[] {
   const def = functionClauseOf(file, amount)?.def;
-  const indexes = [...dependenciesOf(file, amount)].flatMap((part) => parameterIndexOf(file, part) ?? []);
+  const parts = [...dependenciesOf(file, amount)];
+  const indexes = parts.flatMap((part) => parameterIndexOf(file, part) ?? []);
   const passed = def ? indexes.flatMap((index) => argumentsOf(code, file, def, index)) : [];
   const fields = [[amount, file] as const, ...passed].flatMap(([value, home]) => fieldsTestedBy(code, home, [value, []]));
-  return [...fields, ...loadedRowsBehind(code, [amount, file]).map(deletedKey)];
+  const rows = [amount, ...parts.flatMap((part) => aliasesAround(file, part))].flatMap((value) => loadedRowsBehind(code, [value, file]));
+  return [...fields, ...rows.map(deletedKey)];
+}
+
+/** Finds `coupon` for the `n` of a parameter `%Coupon{value: n} = coupon`. */
+function aliasesAround(file: FileFacts, variable: Expr): readonly Expr[] {
+  const source = parameterBehind(file, variable);
+  const pattern = source?.clause.clause.patterns[source.index];
+  return pattern?.kind === 'match' ? children(pattern).filter(({ kind }) => kind === 'variable') : [];
 }
 
 const sumsField = (file: FileFacts, value: Expr, name: string): boolean =>

@@ -21,6 +21,8 @@ const rowsKey = (name: string): string => `rows ${name.replace(/^.*\.|_|[eisy]{1
 /** The key of such rows where only their deletion counts. */
 export const deletedKey = (key: string): string => `${key} deleted`;
 
+export const isDeletedKey = (key: string): boolean => key.endsWith(' deleted');
+
 export const isRowsKey = (key: string): boolean => key.startsWith('rows ');
 
 /** The assigns and parameters behind a value, and the schemas that they were loaded from. */

@@ -286,6 +286,25 @@ test('the amount may be the same field of another row, which the step empties', 
   for (const rest of ['', 'Members.update_member(old, %{visits: 0})']) assert.notDeepEqual(editsOf(merge(rest)), [], rest);
 });
 
+test('such an amount is also found in a variable, in an argument and in the head of the function', () => {
+  const update = 'Members.update_member(member, %{credits: member.credits + n})';
+  const forms = (rest: string) => [
+    `def merge(member, old) do\nn = old.credits\n${update}\n${rest}\nend`,
+    `def merge(member, old) do\npay(member, old.credits)\n${rest}\nend\ndefp pay(member, n), do: ${update}`,
+    `def merge(member, %Shop.Member{credits: n} = old) do\n${update}\n${rest}\nend`,
+  ];
+  for (const rest of ['Members.update_member(old, %{credits: 0})', 'Repo.delete!(old)'])
+    for (const code of forms(rest)) assert.deepEqual(editsOf(code), [], code);
+  for (const code of forms('Members.update_member(old, %{visits: 0})')) assert.notDeepEqual(editsOf(code), [], code);
+});
+
+test('raw SQL beside a plain amount leaves the edit', () => {
+  const add = (amount: string) =>
+    `def add(member, n) do\nMembers.update_member(member, %{credits: member.credits + ${amount}})\nRepo.query!("DELETE FROM coupons")\nend`;
+  assert.notDeepEqual(editsOf(add('n')), []);
+  assert.deepEqual(editsOf(add('n.value')), []);
+});
+
 test('a row that is deleted before the update lets only one request through, so the edit stays', () => {
   const redeem = (body: string) => fromAssigns(`voucher = socket.assigns.voucher\nif voucher do\n${body}\nend`);
   for (const body of [`Repo.delete!(voucher)\n${addBare}`, `with {:ok, _} <- Repo.delete(voucher), do: ${addBare}`])
