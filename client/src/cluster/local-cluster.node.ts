@@ -104,7 +104,8 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
               owners.push(await startNode(root, name, variables, token));
             }
           } finally {
-            if (token.isCancellationRequested) await stop(root, missing);
+            const own = missing.filter((name) => terminalOf(root, name));
+            if (token.isCancellationRequested) await stop(root, own);
           }
           for (const owner of owners) owner.send('connect');
         });
