@@ -97,7 +97,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     now,
     files,
   };
-  return { ...facts, ...clusterAnswersOf(facts), ...((await mayImportOban(facts, read)) && { mayImportOban: true }) };
+  return { ...facts, ...clusterAnswersOf(facts), ...((await mayImportOban(facts, peek)) && { mayImportOban: true }) };
 }
 
 /** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */
