@@ -57,7 +57,8 @@ async function newPage(browser: Browser, width: number, height: number): Promise
 const image = (png: Buffer): string => `<img style="display: block; zoom: 0.5" src="data:image/png;base64,${png.toString('base64')}">`;
 
 /** Takes the manual's steps, and returns the parts of the picture as HTML. */
-async function loseGuest({ page, open, line, run, pick, status, messages }: Workbench, browser: Browser): Promise<readonly string[]> {
+async function loseGuest(workbench: Workbench, browser: Browser): Promise<readonly string[]> {
+  const { page, open, line, run, pick, status, messages, pointAway } = workbench;
   const cluster = (state: string) => page.locator('.statusbar-item', { hasText: `Cluster: ${state}` });
   await page.locator('.explorer-folders-view').waitFor();
   await open('list.ex');
@@ -105,8 +106,7 @@ async function loseGuest({ page, open, line, run, pick, status, messages }: Work
   await guest(b, 'Joe').waitFor({ state: 'hidden' });
   // The status bar item shows its tooltip while it has the focus.
   await line('defmodule').click();
-  await page.mouse.move(0, 0);
-  await page.locator('.monaco-hover:visible').waitFor({ state: 'hidden' });
+  await pointAway();
   const top = (await page.locator('.part.titlebar').boundingBox())?.height ?? 0;
   const editor = await page.screenshot({ clip: { x: 0, y: top, width, height: 1000 }, animations: 'disabled' });
   return [...during, await panel(b, 'Node b, after <i>Heal</i>: Joe is gone'), image(editor)];

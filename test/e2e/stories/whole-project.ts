@@ -47,6 +47,7 @@ step('opening a module lists the warnings of a closed config file and a closed D
 });
 
 step('a row leads to its squiggle and its fix, and then goes', async () => {
+  await workbench.filterProblems('Dockerfile');
   await problem('shutdown-signal-lost').dblclick();
   await workbench.line('CMD').waitFor();
   await workbench.underlined('warning').waitFor();
