@@ -29,6 +29,8 @@ export interface Workbench {
   problems(): Locator;
   /** Fills in the filter of the visible Problems panel, which renders only the rows that fit. */
   filterProblems(text: string): Promise<void>;
+  /** Empties a filter that hides rows, and waits until they are back. VS Code keeps the filter if the panel closes before that. */
+  clearProblemsFilter(): Promise<void>;
   /** The language status item in the status bar. Hovering over it shows `statusRows`. */
   readonly status: Locator;
   /** Rows of the language status. */
@@ -69,6 +71,7 @@ export function workbenchOf(page: Page): Workbench {
   const editor = page.locator('.editor-group-container.active .editor-instance .monaco-editor').first();
   const input = page.locator('.quick-input-widget:visible input').first();
   const rows = page.locator('.quick-input-list .monaco-list-row');
+  const problemsFilter = page.getByPlaceholder(/^Filter \(e\.g\. text/);
 
   /** Matches spaces with `\s`, because the editor renders them as non-breaking. */
   const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escapeRegExp(text).replaceAll(' ', '\\s')) });
@@ -149,7 +152,13 @@ export function workbenchOf(page: Page): Workbench {
     point,
     pointAway,
     problems: () => page.locator('.markers-panel .monaco-list-row'),
-    filterProblems: (text) => page.getByPlaceholder(/^Filter \(e\.g\. text/).fill(text),
+    filterProblems: (text) => problemsFilter.fill(text),
+    clearProblemsFilter: async () => {
+      const hiddenRows = page.locator('.viewpane-filter-badge:not(.hidden)');
+      await hiddenRows.waitFor({ state: 'attached' });
+      await problemsFilter.clear();
+      await hiddenRows.waitFor({ state: 'detached' });
+    },
     status: page.locator('[id="status.languageStatus"]'),
     statusRows: () => page.locator('.hover-language-status:visible'),
     messages: () => page.locator('.notification-toast:visible'),

@@ -163,5 +163,5 @@ step('all findings of a rule in a file are fixed at once, from any of them', asy
   await workbench.quickFix('Fix all');
   await problem('Lost update').first().waitFor({ state: 'detached' });
   assert.equal(await workbench.line(':ets.update_counter').count(), 2);
-  await workbench.filterProblems('');
+  await workbench.clearProblemsFilter();
 });

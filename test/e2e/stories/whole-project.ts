@@ -78,5 +78,5 @@ step('an info shows only while its file is open', async () => {
   await workbench.run('View: Close All Editors');
   await problem('oban-notifier-behind-pooler').first().waitFor({ state: 'detached' });
   await problem('oban-orphans-not-rescued').waitFor();
-  await workbench.filterProblems('');
+  await workbench.clearProblemsFilter();
 });
