@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Child, startChild } from '../../lab/nodes/child';
 import { event } from '../../lab/nodes/protocol';
 import { encloseSuite, fenceArguments } from '../../lab/race/test-fence';
@@ -117,8 +118,16 @@ async function startOtherNode(t: TestContext) {
   return { env, visitors: () => node.output().match(/nodeup.*/g) ?? [] };
 }
 
+const stateOf = (pid: number) => spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();
+
 /** A process that has exited is listed as `Z` until it is reaped, and as `X` while that happens. */
-const isRunning = (pid: number) => /^\s*[^XZ\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
+const isRunning = (pid: number) => /^[^XZ]/.test(stateOf(pid));
+
+/** Polls until the signal has taken effect. A peer that ran on could begin to halt, and be suspended after it has closed its socket. */
+async function suspend(pid: number): Promise<void> {
+  process.kill(pid, 'SIGSTOP');
+  while (/^[^TXZ]/.test(stateOf(pid))) await delay(10);
+}
 
 async function checkSuite(t: TestContext, PATH: string | undefined) {
   const files = ['lib/probe.ex', 'test/test_helper.exs', 'test/suite_test.exs'];
@@ -147,7 +156,7 @@ async function checkSuite(t: TestContext, PATH: string | undefined) {
         return encloseSuite(lab, vm);
       },
       // A suspended peer cannot halt by itself.
-      afterTests: async () => peers.filter(isRunning).map((pid) => process.kill(pid, 'SIGSTOP')),
+      afterTests: () => Promise.all(peers.filter(isRunning).map(suspend)),
     });
     assert.ok(/ tests?, 0 failures/.test(output), output);
   };
