@@ -124,7 +124,7 @@ function repoAndPubSubNeedsOf(recipe: Recipe, { project, app, draft, starts, wri
   const usesPubSub = mentionsPubSub(recipe);
   // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
   const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
-  const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && isOnPostgres(project);
+  const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && !project.hasUnknownRepo && isOnPostgres(project);
   // In an umbrella, a sibling application may start it.
   const lacksPubSub = usesPubSub && hasMixFile(project) && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
   return { usesRepo, usesPubSub, hasOwnRepo, lacksRepo, lacksPubSub };
@@ -156,7 +156,11 @@ function repoAndPubSubNotes(
   const notes: string[] = [];
   if (usesPubSub && !hasMixFile(project))
     notes.push(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
-  if (usesRepo && hasMixFile(project) && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
+  if (usesRepo && project.hasUnknownRepo)
+    notes.push(
+      '`ecto_repos` is computed, so your repo is not known. Use it in place of `MyApp.Repo`, and move any new migration to its folder.',
+    );
+  else if (usesRepo && hasMixFile(project) && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
     notes.push('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
   if (lacksRepo) notes.push('`MyApp.Repo` is new: it needs PostgreSQL on localhost. Run `mix ecto.create`, also with `MIX_ENV=test`.');
   return notes;

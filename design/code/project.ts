@@ -52,8 +52,9 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
 
   const repos = settings.filter(({ key }) => key === 'ecto_repos');
   const repoFile = app === undefined ? '' : ((await keep(`lib/${app}/repo.ex`)) ?? '');
+  const repoList = maskLiterals((repos.find((one) => one.app === app) ?? repos[0])?.text ?? '[]');
   const repo =
-    /[A-Z][\w.]*/.exec((repos.find((one) => one.app === app) ?? repos[0])?.text ?? '')?.[0] ??
+    /\[\s*([A-Z]\w*(?:\.[A-Z]\w*)*)\s*[,|\]]/.exec(repoList)?.[1] ??
     /\bdefmodule\s+([\w.]+)\s+do\b[\s\S]*\buse Ecto\.Repo\b/.exec(maskLiterals(repoFile))?.[1];
   const repoCode = maskLiterals((repo && (await read(`lib/${underscored(repo)}.ex`))) || repoFile);
   const [database] =
@@ -82,6 +83,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     ...(app !== undefined && { app }),
     ...(app !== undefined && module !== undefined && { module }),
     ...(repo !== undefined && { repo }),
+    ...(repo === undefined && !/^\[\s*\]$/.test(repoList) && { hasUnknownRepo: true }),
     ...(database !== undefined && { database }),
     ...(pubsub !== undefined && { pubsub }),
     ...(appsPath !== undefined && { appsPath }),

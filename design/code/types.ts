@@ -110,6 +110,8 @@ export interface ProjectFacts {
   readonly module?: string;
   /** The module of its Ecto repo: `MyApp.Repo`. */
   readonly repo?: string;
+  /** Set if `ecto_repos` is computed, and no file in the usual place defines the repo. */
+  readonly hasUnknownRepo?: true;
   /** Derived from the repo's adapter, or else from the driver in mix.exs or mix.lock. */
   readonly database?: Database;
   /** The name of its `Phoenix.PubSub`. */

@@ -324,6 +324,27 @@ test('without Phoenix, the PubSub and repo that the code needs are generated too
   assert.match(text('config/runtime.exs'), /DATABASE_URL/);
 });
 
+test('the repo is the first module that `ecto_repos` lists, and never a call or a comment', async () => {
+  const withRepos = (value: string): Files => ({ ...phoenix, 'config/config.exs': `import Config\nconfig :shop, ecto_repos: ${value}\n` });
+  for (const value of [
+    '[Db.Main, Db.Replica]',
+    '[\n  # Primary\n  Db.Main\n]',
+    '[Db.Main | Helper.replicas()]',
+    'if(System.get_env("REPLICA"), do: [Db.Main, Db.Replica], else: [Db.Main])',
+  ])
+    assert.equal((await factsOf(withRepos(value))).repo, 'Db.Main', value);
+
+  const own = { 'lib/shop/repo.ex': 'defmodule Shop.Db do\n  use Ecto.Repo, otp_app: :shop\nend\n' };
+  for (const value of ['Helper.repos()', '[Helper.repo()]', 'Helper.repos(Shop.Env)', 'repos']) {
+    assert.equal((await factsOf({ ...withRepos(value), ...own })).repo, 'Shop.Db', value);
+    const { code, after, notes } = await generate(withRepos(value), 'batches', 'counter');
+    assert.match(notes, /`ecto_repos` is computed.*in place of `Shop\.Repo`/, value);
+    assert.doesNotMatch(code.files.map(({ text }) => text).join(), /Helper|ecto_repos|use Ecto\.Repo/, value);
+    assert.equal(after['config/runtime.exs'], undefined, value);
+  }
+  assert.match((await generate(withRepos('[]'), 'batches', 'counter')).notes, /`Shop\.Repo` is new/);
+});
+
 test('Jason is added for code that stores JSON, unless Postgrex has a JSON library configured', async () => {
   const addsJason = async (files: Files, kind: string) =>
     (await generate(files, 'postgres', kind)).code.dependencies.some(({ name }) => name === 'jason');
