@@ -8,7 +8,7 @@ import { maxCallDepth } from '../../../analysis/calls/call-graph';
 import { bodiesCalledBy, exprsRunAcrossFiles } from '../../../analysis/calls/callees';
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { parameterBehind, parameterIndexOf } from '../../../analysis/values/bindings';
+import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
 import {
   conditionsOf,
   statementsBefore,
@@ -19,7 +19,7 @@ import {
 import { branchEndsOf, dependenciesOf, inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { patternAround, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
-import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { ancestorsOf, callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, children, descendants, type Expr } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
@@ -117,15 +117,19 @@ function sourcesOfAmount(code: Code, [amount, file]: ExprInFile): readonly strin
   const indexes = parts.flatMap((part) => parameterIndexOf(file, part) ?? []);
   const passed = def ? indexes.flatMap((index) => argumentsOf(code, file, def, index)) : [];
   const fields = [[amount, file] as const, ...passed].flatMap(([value, home]) => fieldsTestedBy(code, home, [value, []]));
-  const rows = [amount, ...parts.flatMap((part) => aliasesAround(file, part))].flatMap((value) => loadedRowsBehind(code, [value, file]));
+  const rows = [amount, ...parts.flatMap((part) => variablesOfSameRow(file, part))].flatMap((value) =>
+    loadedRowsBehind(code, [value, file]),
+  );
   return [...fields, ...rows.map(deletedKey)];
 }
 
-/** Finds `coupon` for the `n` of a parameter `%Coupon{value: n} = coupon`. */
-function aliasesAround(file: FileFacts, variable: Expr): readonly Expr[] {
-  const source = parameterBehind(file, variable);
-  const pattern = source?.clause.clause.patterns[source.index];
-  return pattern?.kind === 'match' ? children(pattern).filter(({ kind }) => kind === 'variable') : [];
+/** Finds `id` and `coupon` for the `n` of a parameter `%Coupon{id: id, value: n} = coupon`. */
+function variablesOfSameRow(file: FileFacts, variable: Expr): readonly Expr[] {
+  const binding = bindingOf(file, variable);
+  if (binding?.source.from !== 'parameter') return [];
+  return [...ancestorsOf(file, binding.at)]
+    .flatMap((above) => (above.kind === 'match' ? children(above) : above.kind === 'map' && above.struct ? [...descendants(above)] : []))
+    .filter(({ kind }) => kind === 'variable');
 }
 
 const sumsField = (file: FileFacts, value: Expr, name: string): boolean =>

@@ -298,6 +298,25 @@ test('such an amount is also found in a variable, in an argument and in the head
   for (const code of forms('Members.update_member(old, %{visits: 0})')) assert.notDeepEqual(editsOf(code), [], code);
 });
 
+test('a deleted row is recognized anywhere in the head of the function, also by a part of it', () => {
+  const redeem = (head: string, amount: string, rest: string) =>
+    `def redeem(member, ${head}) do\nMembers.update_member(member, %{credits: member.credits + ${amount}})\n${rest}\nend`;
+  for (const [head, amount, rest = 'Repo.delete!(coupon)'] of [
+    ['%Shop.Coupon{value: n} = coupon, other', 'n'],
+    ['coupon = %{value: n}, other', 'n'],
+    ['%{coupon: %{value: n} = coupon, other: %{} = other}', 'n'],
+    ['%{assigns: %{coupon: coupon, other: other}}', 'coupon.value'],
+    ['%Shop.Coupon{id: id, value: n}, other', 'n', 'Repo.delete_all(from(c in Shop.Coupon, where: c.id == ^id))'],
+  ] as const) {
+    assert.deepEqual(editsOf(redeem(head, amount, rest)), [], head);
+    assert.notDeepEqual(editsOf(redeem(head, amount, 'Repo.delete!(other)')), [], head);
+  }
+  const tested = (rest: string) =>
+    `def redeem(member, %{voucher: voucher, other: other}) do\nif voucher do\nMembers.update_member(member, %{credits: member.credits + 5})\n${rest}\nend\nend`;
+  assert.deepEqual(editsOf(tested('Repo.delete!(voucher)')), []);
+  assert.notDeepEqual(editsOf(tested('Repo.delete!(other)')), []);
+});
+
 test('raw SQL beside a plain amount leaves the edit', () => {
   const add = (amount: string) =>
     `def add(member, n) do\nMembers.update_member(member, %{credits: member.credits + ${amount}})\nRepo.query!("DELETE FROM coupons")\nend`;
