@@ -37,6 +37,8 @@ export interface Workbench {
   statusRows(): Locator;
   /** The visible notification toasts. */
   messages(): Locator;
+  /** Waits for a message in the list of notifications. It may have no toast: VS Code shows at most three in 800 ms, progress included. */
+  untilNotified(text: string): Promise<void>;
   /** The light bulb at the caret. */
   bulb(): Locator;
   /** The open completion list. */
@@ -162,6 +164,11 @@ export function workbenchOf(page: Page): Workbench {
     status: page.locator('[id="status.languageStatus"]'),
     statusRows: () => page.locator('.hover-language-status:visible'),
     messages: () => page.locator('.notification-toast:visible'),
+    untilNotified: async (text) => {
+      await search('>Notifications: Show Notifications', 'Notifications: Show Notifications');
+      await page.locator('.notifications-center').getByText(text).waitFor();
+      await page.getByRole('button', { name: 'Hide Notifications' }).first().click();
+    },
     bulb: () => editor.locator('.lightBulbWidget:visible, .glyph-margin-widgets [class*="lightbulb"]').first(),
     completions: () => page.locator('.suggest-widget.visible'),
     choose: async (title) => action(title).click(),

@@ -97,7 +97,7 @@ step('a large log is streamed from the explorer’s menu, gzip is read, and a da
   await shown().getByText('Diagnosis of the log in packed.log').waitFor();
   await headline().waitFor();
   await diagnoseFromExplorer('cut.log');
-  await workbench.messages().filter({ hasText: 'cut.log: the gzip data is damaged or incomplete.' }).waitFor();
+  await workbench.untilNotified('cut.log: the gzip data is damaged or incomplete.');
 });
 
 step('without a log the project’s files are diagnosed, and the probe can be copied', async () => {
@@ -107,7 +107,7 @@ step('without a log the project’s files are diagnosed, and the probe can be co
   await workbench.run('Netsplit: Doctor');
   await workbench.pick('Copy the probe');
   await workbench.pick('On the host');
-  await workbench.messages().filter({ hasText: 'Copied' }).waitFor();
+  await workbench.untilNotified('Copied');
   assert.match(
     await workbench.page.evaluate<string>('navigator.clipboard.readText()'),
     /^PROBE='[^']*netsplit-probe[^']*'\nbin\/inventory rpc "\$PROBE"$/,

@@ -84,8 +84,7 @@ step('Apply the fix applies the chosen edit, even to a closed file', async () =>
 });
 
 step('saving the drill file showed a notification with the test filter that mix.exs lacks', async () => {
-  await workbench.run('Notifications: Show Notifications');
-  await workbench.page.locator('.notifications-center').getByText(testIgnoreFiltersOption).waitFor();
+  await workbench.untilNotified(testIgnoreFiltersOption);
   await workbench.run('Notifications: Clear All Notifications');
 });
 
