@@ -1,7 +1,7 @@
 /**
  * Manages the VS Code window of a test file, with the extension and a copy of `examples/inventory`. A story is a sequence of dependent UI
- * tests. Starting VS Code takes longer than most stories, so those of one file share a window; each gets fresh files, settings and a new
- * language server.
+ * tests. Starting VS Code takes longer than most stories, so those of one file share a window; each gets fresh files and a new language
+ * server.
  */
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,12 +15,15 @@ import { installExtension, pageAddress, type Server, scratchFolder, startServer 
 import { type Workbench, workbenchOf } from './workbench';
 
 export interface StoryOptions {
-  /** User settings. If this is a function, it is called after `prepare`. */
+  /** User settings, read only when a window starts: see `newWindow`. If this is a function, it is called after `prepare`. */
   readonly settings: Settings | (() => Settings);
   readonly viewport: ViewportSize;
   /** Start with an empty folder instead of a copy of `examples/inventory`. */
   readonly empty?: true;
-  /** Starts VS Code again. It can keep a closed document of an earlier story, and then refuses to save over the replaced file. */
+  /**
+   * Starts VS Code again. A shared window keeps the user settings of its first story. It can also keep a closed document, and then refuses
+   * to save over the replaced file.
+   */
   readonly newWindow?: true;
   /** Loads the real chat, without a network. Only for the first story of a file. */
   readonly withChat?: true;

@@ -42,7 +42,7 @@ export function createProfile(folder: string, settings: Settings = {}): Profile 
   return profile;
 }
 
-/** Replaces the user settings with `settings` on top of `quietSettings`. A running VS Code picks them up. */
+/** Replaces the user settings with `settings` on top of `quietSettings`. A running VS Code does not notice that. */
 export function writeSettings({ userData }: Profile, settings: Settings): void {
   const file = path.join(userData, 'User/settings.json');
   mkdirSync(path.dirname(file), { recursive: true });

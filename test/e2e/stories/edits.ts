@@ -38,6 +38,7 @@ const step = story('edits', {
   },
   viewport: { width: 1280, height: 760 },
   empty: true,
+  newWindow: true,
   prepare() {
     write(path.join(folder, 'shop'), shapesProject);
     write(path.join(folder, 'zones'), { ...oneCause, 'lib/seats.ex': seats });

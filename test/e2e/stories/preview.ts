@@ -11,6 +11,8 @@ const step = story('preview', {
   settings: { 'workbench.colorTheme': 'Dark Modern' },
   viewport: { width: 1280, height: 760 },
   empty: true,
+  // Drops the tabs that the story before has set, also for those that follow.
+  newWindow: true,
   prepare: () =>
     write(folder, { ...shapesProject, 'lib/evict.ex': 'defmodule Evict do\n  def evict(node), do: Node.disconnect(node)\nend\n' }),
 });
