@@ -4,7 +4,7 @@ import { exprsRunAcrossFiles } from '../../../analysis/calls/callees';
 import type { ExprInFile } from '../../../analysis/calls/references';
 import { queryOf } from '../../../analysis/stores/queries';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingCreatedBy, bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
+import { bindingCreatedBy, bindingOf } from '../../../analysis/values/bindings';
 import { dependenciesOf, inputsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
@@ -33,22 +33,23 @@ export function loadedRowsBehind(code: Code, value: ExprInFile): readonly string
     countSteps();
     const isAssign = inputsOf(file, e).some((from) => from.kind === 'field' && from.name === 'assigns');
     const assign = isAssign ? fieldOf(file, e) : undefined;
-    const [index, def] = [parameterIndexOf(file, e) ?? parameterAt(file, e)?.index, functionClauseOf(file, e)?.def];
+    const passedAt = parameterHolding(file, e);
+    const [index, def] = [passedAt ?? parameterAt(file, e)?.index, functionClauseOf(file, e)?.def];
     if (index !== undefined && def) for (const [given, home] of argumentsOf(code, file, def, index)) reached.set(given, home);
     if (assign) names.push(assign, ...assignedIn(file, assign).flatMap((given) => schemasReadBy(code, file, given)));
-    else if (e.kind === 'variable' && mayBePassedRow(file, e)) names.push(e.name, queryOf(file, e, code).schema ?? e.name);
+    else if (e.kind === 'variable' && passedAt !== undefined) names.push(e.name, queryOf(file, e, code).schema ?? e.name);
     // The result of a query is not its arguments, and a foreign key selects other rows than the one that it refers to.
     else if (!(e.kind === 'call' && isRepoCall(e)) && !comparesForeignKey(e)) for (const from of inputsOf(file, e)) reached.set(from, file);
   }
   return names.map(rowsKey);
 }
 
-/** Whether the head of a function binds the variable. A value under a string key is a request's parameter, and no row. */
-function mayBePassedRow(file: FileFacts, variable: Expr): boolean {
+/** The index of the parameter whose pattern binds the variable. A value under a string key is a request's parameter, and no row. */
+function parameterHolding(file: FileFacts, variable: Expr): number | undefined {
   const binding = bindingOf(file, variable) ?? bindingCreatedBy(file, variable);
-  if (binding?.source.from !== 'parameter') return false;
+  if (binding?.source.from !== 'parameter') return undefined;
   const holder = parentOf(file, binding.at);
-  return !(holder?.kind === 'pair' && holder.key.kind === 'string');
+  return holder?.kind === 'pair' && holder.key.kind === 'string' ? undefined : binding.source.index;
 }
 
 /** Recognizes `claim.member_id == ^id` in a query. */

@@ -311,6 +311,10 @@ test('a deleted row is recognized anywhere in the head of the function, also by 
     assert.deepEqual(editsOf(redeem(head, amount, rest)), [], head);
     assert.notDeepEqual(editsOf(redeem(head, amount, 'Repo.delete!(other)')), [], head);
   }
+  const inHelper = (rest: string) =>
+    `def redeem(member, coupon, other) do\npay(member, coupon)\n${rest}\nend\ndefp pay(member, %{value: n}), do: Members.update_member(member, %{credits: member.credits + n})`;
+  assert.deepEqual(editsOf(inHelper('Repo.delete!(coupon)')), []);
+  assert.notDeepEqual(editsOf(inHelper('Repo.delete!(other)')), []);
   const tested = (rest: string) =>
     `def redeem(member, %{voucher: voucher, other: other}) do\nif voucher do\nMembers.update_member(member, %{credits: member.credits + 5})\n${rest}\nend\nend`;
   assert.deepEqual(editsOf(tested('Repo.delete!(voucher)')), []);
