@@ -114,12 +114,16 @@ test('deleting a folder during linting leaves no request unanswered, and open do
   assert.equal((await editor.diagnostics(uri)).length, 2);
   await editor.save(uri);
   await editor.close(uri);
-  const report = (await editor.connection.sendRequest('workspace/diagnostic', {
-    previousResultIds: [{ uri: uriOf(folder, 'lib/copy_1.ex'), value: 'of before' }],
-  })) as WorkspaceDiagnosticReport;
+  // The closed document may be answered on its own, before the rescan.
+  const deleted = { uri: uriOf(folder, 'lib/copy_1.ex'), value: 'of before' };
+  const items: WorkspaceDiagnosticReport['items'] = [];
+  while (!items.some((item) => item.uri === deleted.uri)) {
+    const report: WorkspaceDiagnosticReport = await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [deleted] });
+    items.push(...report.items);
+  }
   assert.deepEqual(
-    report.items.map((item) => [item.uri, item.kind === 'full' && item.items.length]),
-    [[uriOf(folder, 'lib/copy_1.ex'), 0]],
+    items.filter((item) => item.kind !== 'full' || item.items.length > 0),
+    [],
   );
   assert.deepEqual(editor.log.filter(isError), []);
   assert.equal(await editor.shutdown(), 0);

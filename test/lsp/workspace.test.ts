@@ -1,7 +1,7 @@
 /** Tests workspace diagnostics, which cover files that are not open. */
 
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import {
@@ -168,6 +168,18 @@ test('a client that kept only part of a cancelled pull gets the rest without a c
   const pending = pullWorkspace(editor, kept);
   await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/clock.ex'), type: FileChangeType.Changed }]);
   assert.equal((await pending).items.length, 5);
+});
+
+test('a client that lost the empty report of a deleted file gets it again', async (t) => {
+  const folder = temporaryFolder(t, 'shop');
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const first = resultIdsOf(await pullWorkspace(editor));
+  const pending = pullWorkspace(editor, first);
+  rmSync(path.join(folder, 'lib/shop/election.ex'));
+  await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/election.ex'), type: FileChangeType.Deleted }]);
+  const lost = summaryOf(folder, await pending).filter(([, state]) => state !== 'unchanged');
+  assert.deepEqual(lost, [['lib/shop/election.ex', 0]]);
+  assert.deepEqual(summaryOf(folder, await pullWorkspace(editor, first)), lost);
 });
 
 /** Starts an editor that supports progress, and records the progress notifications in `told`. */

@@ -177,7 +177,9 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
     if (scan.token.isCancellationRequested) return;
     for (const [file, { uri }] of results) if (!seen.has(uri)) results.delete(file);
     for (const uri of previous.keys()) {
-      if (!seen.has(uri) && !isShown(uri)) yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
+      if (seen.has(uri) || isShown(uri)) continue;
+      unconfirmed.add(uri);
+      yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
     }
     scan.ended = complete ? 'complete' : 'maxFiles';
   }
