@@ -1,0 +1,3 @@
+kind: counter
+name: Visits
+runs: [postgres]
