@@ -115,7 +115,8 @@ test('an application that exits is reported with the cause, until it runs again'
 
   a.enter('Application.stop(:shop)');
   await until(() => exitOn('a') === 'it was stopped');
-  b.enter(':global.sync(); Application.start(:shop)');
+  // Each node drops the name on its own, a moment after the process has ended.
+  b.enter('Enum.find(Stream.interval(10), fn _ -> :global.whereis_name(:only) == :undefined end); Application.start(:shop)');
   await until(() => !exitOn('b'));
   b.enter(
     'for _ <- Stream.take_while(Stream.interval(10), fn _ -> Process.whereis(Shop) end), do: GenServer.cast({:global, :only}, :crash)',

@@ -26,6 +26,8 @@ export async function localNodes(t: TestContext, cwd: string, variables: NodeJS.
     ...variables,
   };
   const cluster = new Cluster();
+  /** Each returns what one shell has printed. */
+  const terminals: (() => string)[] = [];
   const epmd = spawn('epmd', { env });
   t.after(() => epmd.kill());
   run('mix', ['compile'], cwd, env);
@@ -34,6 +36,7 @@ export async function localNodes(t: TestContext, cwd: string, variables: NodeJS.
     const child = spawn('iex', ['--name', nodeOf(name), ...args], { cwd, env: { ...env, ...own } });
     const ended = once(child, 'close');
     let output = '';
+    terminals.push(() => `${name}:\n${output}`);
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => child.emit('output', (output += text)));
     const stop = () => {
@@ -58,7 +61,8 @@ export async function localNodes(t: TestContext, cwd: string, variables: NodeJS.
 
   async function until(isTrue: () => boolean): Promise<void> {
     const signal = AbortSignal.timeout(timeoutMs);
-    while (!isTrue()) await once(cluster, 'change', { signal });
+    const fail = () => assert.fail([`Never true: ${isTrue}`, ...terminals.map((shown) => shown())].join('\n'));
+    while (!isTrue()) await once(cluster, 'change', { signal }).catch(fail);
   }
 
   /** Boots the three nodes apart, and then connects them. */
