@@ -6,6 +6,7 @@ import test from 'node:test';
 import { FileChangeType, type WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
 import { pullCapabilities, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
+import { problemsOf } from './problems';
 import { election, fixedElection, quorum, wonByHalf, writtenByHalf } from './texts';
 import { stdio, worker } from './transports';
 
@@ -95,8 +96,11 @@ test('deleting a folder during linting leaves no request unanswered, and open do
   const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
+  const problems = problemsOf(editor);
+  const scan = problems.pullInParts();
+  await scan.begun;
   const pending = [
-    editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] }),
+    scan.ended,
     editor.pull(uri),
     editor.hover(uri, rangeOf(election, wonByHalf).start),
     editor.codeActions(uri, rangeOf(election, wonByHalf)),
@@ -114,17 +118,9 @@ test('deleting a folder during linting leaves no request unanswered, and open do
   assert.equal((await editor.diagnostics(uri)).length, 2);
   await editor.save(uri);
   await editor.close(uri);
+  assert.notDeepEqual(problems.all(), {});
   // The closed document may be answered on its own, before the rescan.
-  const deleted = { uri: uriOf(folder, 'lib/copy_1.ex'), value: 'of before' };
-  const items: WorkspaceDiagnosticReport['items'] = [];
-  while (!items.some((item) => item.uri === deleted.uri)) {
-    const report: WorkspaceDiagnosticReport = await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [deleted] });
-    items.push(...report.items);
-  }
-  assert.deepEqual(
-    items.filter((item) => item.kind !== 'full' || item.items.length > 0),
-    [],
-  );
+  while (Object.keys(problems.all()).length > 0) await problems.pull();
   assert.deepEqual(editor.log.filter(isError), []);
   assert.equal(await editor.shutdown(), 0);
 });
