@@ -32,16 +32,24 @@ suite('Tasks', () => {
       'the task of tasks.json',
     );
     assert.ok(task);
-    const running = await tasks.executeTask(task);
+    const statuses: (number | undefined)[] = [];
+    const ended = tasks.onDidEndTaskProcess(({ exitCode }) => statuses.push(exitCode));
     try {
-      await until(
-        () => problems(uri),
-        (found) => found.length > 0,
+      const { found } = await until(
+        async () => {
+          const found = problems(uri);
+          // VS Code may miss a task's output under load. Run it again only if the CLI has ended with the status for findings.
+          if (found.length === 0 && tasks.taskExecutions.length === 0 && statuses.every((status) => status === 1))
+            await tasks.executeTask(task);
+          return { found, statuses };
+        },
+        ({ found }) => found.length > 0,
         'problems of the task',
       );
-      assert.deepEqual(problems(uri), [`2:33 error ${quorum}`, `3:36 error ${quorum}`]);
+      assert.deepEqual(found, [`2:33 error ${quorum}`, `3:36 error ${quorum}`]);
     } finally {
-      running.terminate();
+      ended.dispose();
+      for (const running of tasks.taskExecutions) running.terminate();
     }
   });
 });
