@@ -119,7 +119,7 @@ test('deleting a folder during linting leaves no request unanswered, and open do
   await editor.save(uri);
   await editor.close(uri);
   assert.notDeepEqual(problems.all(), {});
-  // The closed document may be answered on its own, before the rescan.
+  // The first answer may hold only the closed document, because the rescan after the save is debounced.
   while (Object.keys(problems.all()).length > 0) await problems.pull();
   assert.deepEqual(editor.log.filter(isError), []);
   assert.equal(await editor.shutdown(), 0);

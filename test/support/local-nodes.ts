@@ -26,7 +26,7 @@ export async function localNodes(t: TestContext, cwd: string, variables: NodeJS.
     ...variables,
   };
   const cluster = new Cluster();
-  /** Each returns what one shell has printed. */
+  /** A timeout in `until` prints the output of every shell. */
   const terminals: (() => string)[] = [];
   const epmd = spawn('epmd', { env });
   t.after(() => epmd.kill());

@@ -41,6 +41,7 @@ suite('Tasks', () => {
           // VS Code may miss a task's output under load. Run it again only if the CLI has ended with the status for findings.
           if (found.length === 0 && tasks.taskExecutions.length === 0 && statuses.every((status) => status === 1))
             await tasks.executeTask(task);
+          // A timeout prints this value, and so the exit statuses.
           return { found, statuses };
         },
         ({ found }) => found.length > 0,
