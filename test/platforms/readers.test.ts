@@ -31,6 +31,24 @@ const composeBase = `services:
 networks: {front: {}, back: {}}
 `;
 
+const envFileSyntax = String.raw`A=a # note
+B=a#b
+C="a # b" # note
+D='a$b #c' # note
+  E = spaced out
+F: yaml
+export  G=g
+H="two
+I=lines"
+J="a\"b\n\$c\\d\q"
+K=$$x
+L= # no comment
+# M=commented
+N='it\'s'
+O=a\nb
+P=
+`;
+
 const composeOverrides: Readonly<Record<string, readonly [services: string, more?: Files, profile?: string]>> = {
   'a port for one service': ['a: {ports: ["80:4000"]}'],
   'a new service': ['proxy: {image: nginx}'],
@@ -39,6 +57,8 @@ const composeOverrides: Readonly<Record<string, readonly [services: string, more
   'the same target': ['a: {volumes: ["./other:/logs", {type: tmpfs, target: /data}]}'],
   'variables as a list': ['a: {environment: [ROLE=worker, FROM_FILE=declared]}'],
   'another env file': ['a: {env_file: [b.env]}'],
+  'comments, quotes and escapes in an env file': ['a: {env_file: [b.env]}', { 'b.env': envFileSyntax }],
+  'a raw env file': ['a: {env_file: [{path: b.env, format: raw}]}', { 'b.env': 'A=a # note\nB="b"\n# C=c\n' }],
   'networks as a mapping': ['a: {networks: {back: {}}}'],
   'a command and a count': ['a: {command: [bin/server], deploy: {replicas: 5}}'],
   '!reset': ['a: {volumes: !reset [], environment: {ROLE: !reset null}, deploy: {replicas: !reset null}}\n  b: !reset null'],
@@ -82,7 +102,8 @@ for (const [title, [services, more, profile]] of Object.entries(composeOverrides
       [
         textAt(service, 'hostname'),
         command?.words,
-        Object.fromEntries([...variables].map(([name, { value }]) => [name, displayText(value)])),
+        // `config` prints a dollar sign as `$$`.
+        Object.fromEntries([...variables].map(([name, { value }]) => [name, displayText(value).split('$').join('$$')])),
         volumes.map(({ directory }) => directory).sort(),
         [...textsAt(service, 'networks'), ...entriesAt(service, 'networks').map(([name]) => name)].sort(),
         replicas?.min,

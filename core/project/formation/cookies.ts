@@ -25,7 +25,7 @@ export function* checkCookies(subject: CheckContext): Iterable<Problem | ManualC
       message:
         'Cookie mismatch: each node generates a random cookie when it starts, so the nodes reject each other. Give all of them one from a secret.',
       place,
-      others: relatedLocation(active.site, 'The nodes connect to each other.'),
+      others: relatedLocation(active.site, 'Discovery dials the other nodes here.'),
     };
   }
   const first = belongsToCluster(node, peers) ? peers.find((peer) => belongsToCluster(peer, peers)) : undefined;

@@ -66,7 +66,7 @@ function* checkAddressFamily(subject: CheckContext): Iterable<Problem | ManualCh
       place: name.place,
       others: family.place
         ? relatedLocation(family.place, 'IPv4 is chosen here.')
-        : relatedLocation(dialers.find(isDiscoveryEnabled)?.site ?? container?.place, 'The nodes connect by these addresses.'),
+        : relatedLocation(dialers.find(isDiscoveryEnabled)?.site ?? container?.place, 'The nodes dial these addresses.'),
     };
   } else if (family.value !== 'ipv6') {
     yield {

@@ -1,6 +1,7 @@
 /** Reads the services of Docker Compose files as containers. */
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
+import { readComposeEnvFile } from './compose-env';
 import { mergeServices } from './compose-merge';
 import {
   type DocumentNode,
@@ -13,7 +14,7 @@ import {
   textAt,
   textsAt,
 } from './documents';
-import { interpolate, literalOf, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
+import { interpolate, literalOf, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
 import {
   type Container,
   deploymentEnvironmentOfPath,
@@ -147,7 +148,7 @@ function startedOf(all: readonly Container[], files: TextsByPath, releases: read
   const profiled = all.find((each) => profilesOf(each).length > 0);
   if (!profiled) return all;
   const envPath = resolvePath(directoryOf(profiled.place.path), '.env');
-  const written = readEnvFile(envPath, files.get(envPath) ?? '').get('COMPOSE_PROFILES');
+  const written = readComposeEnvFile(envPath, files.get(envPath) ?? '').get('COMPOSE_PROFILES');
   const selected =
     literalOf(written?.value ?? [])
       ?.split(',')
@@ -246,7 +247,8 @@ function serviceVariablesOf(
     const written = textAt(reference) ?? textAt(reference, 'path') ?? '';
     const path = resolvePath(directory, written);
     if (!files.has(path)) unread = { reason: `it may come from \`${written}\``, place: reference.place };
-    for (const [name, variable] of readEnvFile(path, files.get(path) ?? '')) variables.set(name, variable);
+    const isRaw = textAt(reference, 'format') === 'raw';
+    for (const [name, variable] of readComposeEnvFile(path, files.get(path) ?? '', isRaw)) variables.set(name, variable);
   }
   const declared = new Map<string, Variable>();
   for (const written of layers.flatMap((service) => nodeAtPath(service, 'environment') ?? [])) {

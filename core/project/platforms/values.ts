@@ -145,7 +145,7 @@ export const secretOf = (source: string, place: Place): Variable => ({
   place,
 });
 
-/** Parses the `NAME=value` lines of an env file. A value that contains `$` or `#` is treated as unknown. */
+/** Parses the `NAME=value` lines of a Kustomize env file. A value that contains `$` or `#` is treated as unknown. */
 export function readEnvFile(path: string, text: string): Variables {
   const variables = new Map<string, Variable>();
   for (const match of text.matchAll(/^(?:export )?(\w+)=(.*)$/gm)) {

@@ -38,6 +38,12 @@ import {
   workload,
 } from './files';
 
+const cookiesInEnvFiles = (first: string, second: string) => ({
+  'compose.yaml': `services:\n${['a', 'b'].map((name) => `  ${name}: {build: ., env_file: ${name}.env}\n`).join('')}`,
+  'a.env': `RELEASE_DISTRIBUTION=name\nRELEASE_NODE=shop@a.internal\nRELEASE_COOKIE=${first}\n`,
+  'b.env': `RELEASE_DISTRIBUTION=name\nRELEASE_NODE=shop@b.internal\nRELEASE_COOKIE=${second}\n`,
+});
+
 const api = (more = '') => topology('Kubernetes', `kubernetes_selector: "app=shop", kubernetes_node_basename: "shop"${more}`);
 const mnesia = { 'config/runtime.exs': 'import Config\nconfig :mnesia, dir: ~c"/data/mnesia"\n' };
 const oldFlyAppBeside = (other: readonly [string, string]): Files => ({
@@ -374,6 +380,8 @@ const cases: readonly Case[] = [
     },
     ['cookies-differ'],
   ],
+  ['two cookies in env files with comments', { ...gossip, ...cookiesInEnvFiles('a # first', '"b" # second') }, ['cookies-differ']],
+  ['one cookie in env files with different comments', { ...gossip, ...cookiesInEnvFiles('a # first', "'a' # second") }, []],
   ['two cookies', { ...gossip, ...compose('RELEASE_COOKIE: a', 'RELEASE_COOKIE: b') }, ['cookies-differ']],
   ['no cookie', { ...dns, ...podIpNameScript, ...k8s(workload({ env: podIp })) }, [], ['cookie-per-build']],
   ['a fixed port for every command', script(`export ERL_AFLAGS="${ports}"`), ['fixed-port-shared']],
@@ -679,4 +687,12 @@ for (const [title, given, contradictions, checks] of cases) {
 
 test('every kind of contradiction has a case', () => {
   assert.deepEqual(new Set(cases.flatMap(([, , contradictions]) => contradictions)), new Set(Object.keys(ruleIdByProblem)));
+});
+
+test('the evidence for a random cookie does not say that the nodes connect', () => {
+  const files = { ...base, ...dns, ...k8s(), ...longNameScript('shop@$POD_IP', 'export RELEASE_COOKIE=$(openssl rand -hex 32)') };
+  assert.deepEqual(
+    formationIn(files).contradictions.flatMap(({ others }) => others.map(({ message }) => message)),
+    ['Discovery dials the other nodes here.'],
+  );
 });
