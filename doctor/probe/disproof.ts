@@ -30,7 +30,13 @@ const causesVisibleToProbe: ReadonlySet<string> = new Set([
 ]);
 
 /** Causes that are ruled out if the peer's epmd and distribution port are reachable. */
-const reachabilityCauses: ReadonlySet<string> = new Set(['port-blocked', 'peer-not-in-epmd', 'epmd-unreachable', 'host-does-not-resolve']);
+const reachabilityCauses: ReadonlySet<string> = new Set([
+  'port-blocked',
+  'peer-not-in-epmd',
+  'epmd-unreachable',
+  'host-does-not-resolve',
+  'host-is-a-number',
+]);
 
 /** Causes that are ruled out if the mesh is complete. */
 const meshBlockingCauses: ReadonlySet<string> = new Set([

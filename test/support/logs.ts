@@ -102,6 +102,8 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   ],
   'epmd knows no node': ['iex(1)> :erl_epmd.names(~c"10.0.1.5")\n{:ok, []}', 'peer-not-in-epmd'],
   'always one address': ['[libcluster:k8s] unable to connect to :"shop@10.96.14.2"\n'.repeat(3), 'service-not-headless'],
+  'the name of a Service': ['[libcluster:pods] unable to connect to :"shop@shop-web.prod.svc.cluster.local"', 'service-not-headless'],
+  'a host that is a number': ['[libcluster:dev] unable to connect to :shop@50', 'host-is-a-number'],
   'a rollout': [
     '[libcluster:k8s] unable to connect to :"shop@10.0.1.5"\n[libcluster:k8s] connected to :"shop@10.0.1.5"',
     'peer-not-running',

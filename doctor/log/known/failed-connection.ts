@@ -172,6 +172,7 @@ function causesFromNodeNames({ seen, peer, host }: FailedDial, log: Log): readon
     const misnamed = own.find(({ name }) => baseOf(name) === baseOf(peer) && !isSameHostKind(hostOf(name), host));
     if (misnamed) hints.push(likely(isShortHost(hostOf(misnamed.name)) ? 'short-name-dials-long' : 'host-part-differs', misnamed.seen));
   }
+  if (/^\d+$/.test(host)) hints.push(withDistinguishingValue(peer, likely('host-is-a-number')));
   if (isIpv6(host)) hints.push(withDistinguishingValue(peer, likely('ipv6-without-inet6')));
   const gone =
     log.all(disconnectedLine).find((other) => peerOf(other) === peer) ?? log.all(sigtermLine).find(({ source }) => source !== seen.source);
@@ -187,6 +188,9 @@ const isSameHostKind = (a: string | undefined, b: string): boolean =>
 /** The default ranges of Service addresses in kubeadm, EKS, k3s and GKE. */
 const kubernetesServiceIpPattern = /^(?:10\.(?:9[6-9]|10\d|11[01]|43)|172\.20|34\.118)\./;
 
+/** `SERVICE.NAMESPACE.svc`, with or without the cluster's domain. The name of a pod has one more label in front. */
+const kubernetesServiceNamePattern = /^[\w-]+\.[\w-]+\.svc(?:\.|$)/;
+
 function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   // An earlier successful connection proves that the name and cookie were correct.
   const earlier =
@@ -200,6 +204,7 @@ function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspi
   const isKubernetes = /k8s|kube/i.test(seen.values.word ?? '');
   const mayBeService = isIpv4(host) && !isLoopback(host) && dialledNames(log).size === 1;
   const isAlwaysOne = mayBeService && (kubernetesServiceIpPattern.test(host) ? isKubernetes || seen.count > 1 : seen.count > 2);
+  const isServiceName = kubernetesServiceNamePattern.test(host);
   const headless = possible('service-not-headless');
   // If the peer also dials this node by its actual name, the names are not the problem.
   const peers = new Set(sourcesOf(peer, seen.source, log));
@@ -209,7 +214,7 @@ function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspi
     ownNames(log).some(({ name }) => name === peer) ||
     log.all(epmdNames).some(({ values }) => values.host === host && values.name === baseOf(peer));
   return [
-    ...(isAlwaysOne && (isKubernetes || kubernetesServiceIpPattern.test(host)) ? [headless] : []),
+    ...(isServiceName || (isAlwaysOne && (isKubernetes || kubernetesServiceIpPattern.test(host))) ? [headless] : []),
     ...(isNameKnown ? [] : [possible('base-name-differs')]),
     ...(hasSeveralNodes ? [] : [possible('cookies-differ')]),
     possible('port-blocked'),

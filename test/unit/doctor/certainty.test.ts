@@ -164,3 +164,11 @@ test('repeats of an error with different pids are counted as one piece of eviden
   const { causes, unknown } = diagnoseText(Array.from({ length: 600 }, (_, n) => call(`#PID<20.${n}.0>`, 'no process')).join('\n'));
   assert.deepEqual([causes[0]?.evidence.map(({ log }) => log?.count), unknown], [[600], []]);
 });
+
+test('the name of a pod is not taken for that of a Service, nor a host with a letter for a number', () => {
+  for (const host of ['shop-0.shop.prod.svc.cluster.local', '10-0-1-5.prod.pod.cluster.local', '50a7c1e2']) {
+    const causes = causesWithLikelihood(`[libcluster:pods] unable to connect to :"shop@${host}"`);
+    assert.match(causes, /port-blocked/);
+    assert.doesNotMatch(causes, /service-not-headless|host-is-a-number/);
+  }
+});
