@@ -26,6 +26,7 @@ export const functions: LibraryFunctionTable = [
   [':crypto', 'draws at random', 'strong_rand_bytes'],
   [':rand', 'draws at random', 'uniform'],
   ['Enum', 'draws at random', 'random'],
+  [':erlang', 'decodes', 'binary_to_term', { remotePids: true }],
   ['Kernel', 'sends', 'send'],
   ['Process', 'sends', 'send'],
   ['Process', 'repeats', 'send_after'],

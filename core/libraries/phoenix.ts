@@ -16,6 +16,7 @@ export const functions: LibraryFunctionTable = [
   ['Phoenix.LiveView', 'sets field', 'assign'],
   ['Phoenix.LiveView', 'another process', 'start_async assign_async stream_async', { isImported: true }],
   ['Phoenix.Socket', 'sets field', 'assign'],
+  ['Plug.Crypto', 'decodes', 'non_executable_binary_to_term', { remotePids: true }],
   ['Plug.Conn', 'reads request', 'read_body read_part_body get_req_header'],
 ];
 

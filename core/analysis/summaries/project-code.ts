@@ -80,7 +80,7 @@ export interface Code {
   gather<Item>(words: PrefilterWords, find: Find<Item>): readonly Item[];
   /** Runs `find` on the files that may define the module. */
   gatherAt<Item>(module: string, find: Find<Item>): readonly Item[];
-  /** Runs `find` on the files that call `Module.function`. */
+  /** Runs `find` on the files that call or capture `Module.function`. */
   gatherCalling<Item>(name: string, find: Find<Item>): readonly Item[];
   /** Runs `find` on one file. */
   gatherIn<Item>(path: string, find: Find<Item>): readonly Item[];
@@ -180,7 +180,11 @@ export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
     filesWith: (words) => filesWithCode(sources, words).map(lazySummaryOf),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => collect(holding(words), (source) => source.derived(find)),
-    gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
+    gatherCalling: (name, find) =>
+      naming(name).flatMap((source) => {
+        const { ranges, captured } = source.derived(calleesIn);
+        return ranges[name] || captured.includes(name) ? source.derived(find) : [];
+      }),
     gatherIn: (path, find) => sources.at(path)?.derived(find) ?? [],
     defines: (module) => sources.homesOf(module).some((home) => moduleIn(home, module) !== undefined),
     callsTo: (name) =>
@@ -190,9 +194,10 @@ export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
   };
 }
 
-/** The explicit calls of a file, by name. Unlike a summary's steps, they exclude captures and child specifications. */
-const calleesIn = ({ calls, broken }: FileFacts) => ({
+/** The explicit calls of a file, by name. Unlike a summary's steps, they exclude child specifications, and have captures apart. */
+const calleesIn = ({ calls, captures, broken }: FileFacts) => ({
   broken,
+  captured: [...captures.keys()],
   ranges: Object.fromEntries([...calls].map(([name, all]) => [name, all.map(({ callee }) => callee)])),
 });
 

@@ -12,6 +12,7 @@ import type { SourceFile } from '../sources/source-file';
 import { bindingCreatedBy, bindingOf, usesOfPattern } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
 import { attributeValueOf } from '../values/evaluation/attributes';
+import { clockOf } from '../values/known-functions';
 import { isLogging } from '../values/logging';
 import { utilityModules } from './summary';
 
@@ -69,6 +70,9 @@ export function simplifyToVariable(pattern: Expr): Expr {
     : pattern;
 }
 
+/** An attribute reads the clock once, at compile time, so its code must not stand in for its value. */
+const readsClock = (value: Expr): boolean => [...descendants(value)].some((e) => e.kind === 'call' && clockOf(e));
+
 /**
  * Returns a position-independent copy, with attributes inlined and log statements removed. A variable that is used once, in the next
  * statement, is replaced by its value.
@@ -83,7 +87,7 @@ export function detachedCopyOf(file: FileFacts, root: Expr): Expr {
   });
   function copy(e: Expr, depth: number): Expr {
     const value = e.kind === 'attribute' && depth < 3 ? attributeValueOf(file, e) : undefined;
-    if (value && value.range.end - value.range.start < 10 * maxWrapperExprs) return copy(value, depth + 1);
+    if (value && value.range.end - value.range.start < 10 * maxWrapperExprs && !readsClock(value)) return copy(value, depth + 1);
     const known = handed.get(bindingOf(file, e));
     if (known) return copy(known, depth);
     const body = e.kind === 'block' && !e.keyword ? essentialOf(e.body) : undefined;

@@ -5,11 +5,12 @@ import { withPath } from '../../analysis/values/flow/parts';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { clusterNameOf } from './cluster-names';
 
 /**
- * `node`: the target appears to address another node, or is a cluster-wide name. `server`: the target is some other two-tuple, which means
+ * `node`: the target appears to address another node, or is a cluster-wide name or group member. `server`: the target is some other two-tuple, which means
  * `{name, node}` only if the callee expects a server reference.
  */
 export type Remoteness = 'node' | 'server' | undefined;
@@ -20,10 +21,16 @@ export type Remoteness = 'node' | 'server' | undefined;
  */
 export const remotenessOf = (file: FileFacts, e: Expr): Remoteness => traceBack(file, remoteTargetFlow, [[e, []]]).sources[0]?.found;
 
+/** Whether `e` returns the members of a process group on all nodes, as `:pg.get_members/1` does. */
+export function listsGroupMembers(e: Expr): boolean {
+  const known = e.kind === 'call' ? libraryFunctionOf(e) : undefined;
+  return known?.does === 'finds processes' && known.visible !== undefined;
+}
+
 const remoteTargetFlow: Flow<'node' | 'server'> = {
   limit: 100,
   from(file, e, path) {
-    if (path.length > 0) return undefined;
+    if (path.length > 0) return path[0] === 'item' && listsGroupMembers(e) && 'node';
     const [name, node] = tupleItems(e, 2);
     return clusterNameOf(file, e)
       ? 'node'
@@ -37,7 +44,7 @@ const remoteTargetFlow: Flow<'node' | 'server'> = {
 const messagingFunctionPattern =
   /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+|(?:Dynamic)?Supervisor\.\w+_child(?:ren)?)$/;
 
-/** Whether the call sends a message or a task to a process that may be on another node. */
+/** Whether the call sends a message or a task to an address on another node. The members of a group are left to that group's own part. */
 export function messagesOtherNode(file: FileFacts, call: Call): boolean {
   const [target] = call.args;
   if (!target || !messagingFunctionPattern.test(calledName(call))) return false;
@@ -46,7 +53,7 @@ export function messagesOtherNode(file: FileFacts, call: Call): boolean {
 
 const remoteAddressFlow: Flow<'node' | 'server'> = {
   ...remoteTargetFlow,
-  from: (file, e, path) => (isResultTuple(e) ? undefined : remoteTargetFlow.from?.(file, e, path)),
+  from: (file, e, path) => (isResultTuple(e) || listsGroupMembers(e) ? undefined : remoteTargetFlow.from?.(file, e, path)),
 };
 
 /** A lookup may return such a tuple in a branch that never reaches the call. */

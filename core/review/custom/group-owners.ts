@@ -5,9 +5,9 @@ import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr, isUnderscored } from '../../elixir/ir';
-import { libraryFunctionOf } from '../../libraries/functions';
 import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
+import { listsGroupMembers } from '../../project/usage/remote-targets';
 import { type CustomComponent, enclosingNameOf } from './component';
 
 export const groupOwner: PartKind = {
@@ -31,18 +31,13 @@ export const groupOwnersOf = (code: Code): readonly CustomComponent[] =>
 function firstMembersIn(file: FileFacts) {
   return file.exprs.flatMap((e) => {
     const list = listWhoseHeadIsTaken(e);
-    const members = list && dependenciesInFileOf(file, list).find(listsMembers);
+    const members = list && dependenciesInFileOf(file, list).find(listsGroupMembers);
     const around = members && functionClauseOf(file, e);
     if (!members || !around) return [];
     const isLookup = splitIntoWords(around.def.name).some((word) => /^(?:whereis|lookup|owner|ensure)$/.test(word));
     const starts = [...descendants(around.clause.body)].some((part) => part.kind === 'call' && /^start(?:_|$)/.test(part.name));
     return isLookup || starts ? { name: enclosingNameOf(file, e), path: file.path, range: members.range } : [];
   });
-}
-
-function listsMembers(e: Expr): boolean {
-  const known = e.kind === 'call' ? libraryFunctionOf(e) : undefined;
-  return known?.does === 'finds processes' && known.visible !== undefined;
 }
 
 /** Returns the list whose head the expression takes, by a pattern, `hd` or `List.first`. */

@@ -1,7 +1,4 @@
-import { type Binding, bindingOf } from '../../analysis/values/bindings';
-import { dependenciesOf } from '../../analysis/values/data-flow';
-import { type FileFacts, parentOf } from '../../elixir/facts';
-import { type Expr, tagOf } from '../../elixir/ir';
+import { repetitionOf } from '../../analysis/solver/repeated-values';
 import type { Rule } from '../../lint/rule';
 import { setNeighboursCallsIn } from './analysis/neighbours';
 import { allNeighboursSuggestions } from './edits/neighbours';
@@ -14,11 +11,11 @@ export default {
   hasSuggestions: true,
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const { call, crdt, neighbours } of setNeighboursCallsIn(file)) {
       const [only, ...more] = neighbours?.items ?? [];
-      if (!neighbours || !only || more.length > 0 || variesPerIteration(file, crdt, false) || !variesPerIteration(file, only, true))
-        continue;
+      if (!neighbours || !only || more.length > 0) continue;
+      if (!repetitionOf(project?.code, file, only) || repetitionOf(project?.code, file, crdt) === 'loop') continue;
       yield {
         range: neighbours.range,
         message:
@@ -28,10 +25,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Whether the value depends on a loop variable or, if `events` is set, on the node in a `:nodeup` message. */
-function variesPerIteration(file: FileFacts, value: Expr, events: boolean): boolean {
-  const bindings = [...dependenciesOf(file, value)].flatMap((e) => bindingOf(file, e) ?? []);
-  const isAdded = ({ source, at }: Binding): boolean => source.from === 'parameter' && tagOf(parentOf(file, at)) === 'nodeup';
-  return bindings.some((binding) => binding.source.from === 'element' || (events && isAdded(binding)));
-}

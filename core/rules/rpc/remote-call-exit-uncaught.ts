@@ -8,6 +8,7 @@ import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, calledName, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
+import { groupMemberFlow } from './analysis/found-processes';
 import { catchExitSuggestions } from './edits/exit';
 
 export default {
@@ -16,11 +17,13 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { calls: ['GenServer.call', 'Task.Supervisor.async'], pattern: /\bNode\.list\b|\bnodes\(|\bSupervisor\.async\b/ },
+  triggers: { calls: ['GenServer.call', 'Task.Supervisor.async'], pattern: /\bNode\.list\b|\bnodes\(|members\b|\bSupervisor\.async\b/ },
 
   *check(file, { project }) {
     for (const call of callsTo(file, ['GenServer.call'])) {
-      if (!targetsVisibleNode(file, call) || enclosingRunnersOf(file, call).includes('catch')) continue;
+      const isRemote =
+        targetsVisibleNode(file, call) || (call.args[0] && groupMemberFlow.into(file, call.args[0], project?.code).verdict === 'yes');
+      if (!isRemote || enclosingRunnersOf(file, call).includes('catch')) continue;
       const waiter = blockedCallerOf(codeAround(file, undefined), file, call);
       if (waiter?.kind !== 'process') continue;
       yield {

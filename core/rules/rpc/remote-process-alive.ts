@@ -108,7 +108,7 @@ function remotePidMessageFor({ module, name }: Call | Capture, arity: number): s
   return `Possibly remote pid: ${written} raises for a process on another node. ${instead}`;
 }
 
-const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This lookup returns pids from any node.', ...at });
+const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This call can return a pid of any node.', ...at });
 
 function remotePidEvidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const resolver = resolverGetting(file, pid, codeAround(file, project));

@@ -8,6 +8,7 @@ import {
   findFunction,
   findModule,
   functionClauseOf,
+  moduleOf,
   parentOf,
 } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
@@ -27,7 +28,7 @@ import {
   localCallsOf,
   partOf,
 } from '../data-flow';
-import { resultOccurrencesOf } from '../result-branches';
+import { listGivenTo, resultOccurrencesOf } from '../result-branches';
 import { callbackArgumentParts, resultParts, returnedBy } from './containers';
 import {
   childPathIn,
@@ -164,7 +165,11 @@ export function valuesPassedIntoPort(
   if (port.kind === 'argument') {
     const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);
     const isChild = port.arity === 1 && /^(?:start_link|child_spec)$/.test(port.name);
-    return [withPath([...passed, ...(isChild ? (childOptionsIn(file).get(port.module) ?? []) : [])], path), []];
+    const items = (port.index === 0 ? (file.captures.get(`${port.module}.${port.name}`) ?? []) : [])
+      .filter((capture) => capture.arity === port.arity && moduleOf(file, capture)?.name !== port.module)
+      .map((capture) => listGivenTo(file, capture));
+    const options = isChild ? (childOptionsIn(file).get(port.module) ?? []) : [];
+    return [[...withPath([...passed, ...options], path), ...withPath(items, ['item', ...path])], []];
   }
   const parts = writesTo(file, port).flatMap(({ way, value, from }) => {
     const rest = stripPathPrefix(way, path);

@@ -91,15 +91,19 @@ export const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet
 export const hasReadingIn = ({ readings }: TimeTrace, others: ReadonlySet<Call>): boolean =>
   [...readings].some((reading) => others.has(reading));
 
-/** Returns the call that yields wall-clock time if `e` is a clock reading, `to_unix` of one, or a call of a helper that only does that. */
+/** Returns the call that yields wall-clock time if `e` is a clock reading, a conversion of one, or a call of a helper that only does that. */
 export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
   if (e.kind !== 'call') return undefined;
   const value = e.args.length === 0 ? definitionOf(file, e) : e;
   if (value.kind !== 'call') return undefined;
-  const [date] = value.args;
-  const reading = value.name === 'to_unix' && date?.kind === 'call' && hasAnyEffect(value, 'converts time') ? date : value;
+  let reading = value;
+  while (reading.args[0]?.kind === 'call' && (keepsDate(reading) || (reading.name === 'to_unix' && hasAnyEffect(reading, 'converts time'))))
+    reading = reading.args[0];
   return clockOf(reading) === 'wall' ? value : undefined;
 }
+
+/** Whether the call returns the date that it is given, with less precision or without its zone. */
+const keepsDate = (call: Call): boolean => isOneOf(call.name, 'truncate', 'to_naive') && hasAnyEffect(call, 'converts time');
 
 const durationName = /(?:^|_)(?:ttl|timeout|interval|duration|margin|skew|drift|grace|period|window)(?:_|$)/;
 
@@ -237,6 +241,7 @@ class TimeFlow implements Flow<never> {
       if (path.length === 0 || isWildcard(path)) this.trace.readings.add(call);
       return [];
     }
+    if (keepsDate(call)) return withPath([call.args[0]], path);
     if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
     if (hasAnyEffect(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.traceShift(file, call, path);
     // `Map.put` on a date changes a part such as its minute, so the result is no longer a clock reading.

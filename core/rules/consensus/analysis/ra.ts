@@ -1,5 +1,7 @@
 /** Shared analysis for the `:ra` rules: state machines, the calls that their `apply/3` runs, server starts and commands. */
 
+import { defineCallSearch, findInExpr } from '../../../analysis/calls/call-graph';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { clausesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
@@ -50,6 +52,17 @@ export function isReplicaStorageCall(file: FileFacts, machine: ModuleDef, call: 
   const name = calledName(call);
   const isToLocalServer = /^GenServer\.(?:call|cast)$/.test(name) && call.args[0]?.kind !== 'tuple';
   return replicaStoresOf(machine, file).some(({ reads, writes }) => isToLocalServer || reads.test(name) || writes.test(name));
+}
+
+const storeWriteSearches = localStores.map(({ reads, writes }) => ({
+  reads,
+  search: defineCallSearch(/:ets\.|Process\.put|File\./, (_code, { calls }) => writes.test(calls)),
+}));
+
+/** Whether the function named `read` reads a kind of store that `apply/3` writes, in any module. */
+export function isWrittenByMachine(code: Code, file: FileFacts, machine: ModuleDef, read = ''): boolean {
+  const search = storeWriteSearches.find(({ reads }) => reads.test(read))?.search;
+  return !!search && clausesOf(findFunction(machine, 'apply', 3)).some(({ body }) => findInExpr(search, code, file, body));
 }
 
 const replicaStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {

@@ -10,6 +10,7 @@ import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { functionsWhere, libraryFunctions } from '../../../libraries/functions';
 import { checksNodeOfPid, lookupOf, registrationsIn } from '../../../project/usage/cluster-names';
+import { listsGroupMembers } from '../../../project/usage/remote-targets';
 import type { Place } from '../../../text/positions';
 
 /**
@@ -21,6 +22,13 @@ export const clusterLookupFlow = defineFlow<string>('processes of any node', {
   from: (file, e) => e.kind === 'call' && mayReturnRemotePids(file, e) && e.module,
   beyond: (_file, { at: { e } }) =>
     e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? withPath([e.args[0]], []) : undefined,
+});
+
+/** Traces a pid back to the members of a cluster-wide process group. */
+export const groupMemberFlow = defineFlow<true>('members of a group', {
+  crosses: ['result', 'caller'],
+  stopAt: checksNodeOfPid,
+  from: (_file, e, path) => path[0] === 'item' && listsGroupMembers(e),
 });
 
 function mayReturnRemotePids(file: FileFacts, call: Call): boolean {
