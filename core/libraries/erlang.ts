@@ -24,7 +24,7 @@ export function meshConnections(n: number): number {
 
 export const functions: LibraryFunctionTable = [
   [':crypto', 'draws at random', 'strong_rand_bytes'],
-  [':rand', 'draws at random', 'uniform'],
+  [':rand', 'draws at random', 'uniform bytes'],
   ['Enum', 'draws at random', 'random'],
   [':erlang', 'decodes', 'binary_to_term', { remotePids: true }],
   ['Kernel', 'sends', 'send'],

@@ -4,6 +4,9 @@ import type { PartKind } from './part';
 
 export const functions: LibraryFunctionTable = [['Fly.RPC', 'runs on other nodes', 'rpc rpc_region rpc_primary']];
 
+/** Matches the response header with which the proxy is asked to repeat a request on another machine. */
+export const replayHeader = /fly-replay/i;
+
 const failsAcrossCutText = 'Fails if that node is on the other side';
 
 /** Database writes forwarded to another node, by `Fly.Repo` outside the primary region or by an ordinary remote call. */

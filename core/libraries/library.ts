@@ -91,6 +91,8 @@ export type LibraryEffect =
   /** Any other operation that only makes sense in a cluster. */
   | 'needs a cluster'
   | `${'lists' | 'monitors' | 'spreads work over'} nodes`
+  /** Returns the node that a key belongs to. */
+  | 'finds owner'
   | 'reads request'
   /** Registers a name cluster-wide. The function's module counts as a registry in `{:via, module, name}`. */
   | 'registers name'

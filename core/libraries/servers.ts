@@ -10,6 +10,12 @@ export const behaviours: Behaviours = {
   Connection: { callbacks: `${serverCallbacks} connect/2 disconnect/2`, isProcess: true },
   GenStateMachine: { callbacks: 'init/1 handle_event/4 terminate/3 code_change/4', ...genServerTraits, anyOfArity: 3 },
   Broadway: { callbacks: 'handle_message/3 handle_batch/4 handle_failed/2 prepare_messages/2', per: 'pool' },
+  WebSock: { callbacks: 'init/1 handle_in/2 handle_control/2 handle_info/2 terminate/2', isProcess: true, per: 'connection' },
+  ':cowboy_websocket': {
+    callbacks: 'init/2 websocket_init/1 websocket_handle/2 websocket_info/2 terminate/3',
+    isProcess: true,
+    per: 'connection',
+  },
   WebSockex: { callbacks: 'handle_connect/2 handle_frame/2 handle_cast/2 handle_info/2 handle_disconnect/2 terminate/2', isProcess: true },
 };
 

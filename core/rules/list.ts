@@ -27,6 +27,7 @@ export { default as releaseWithShortNames } from './configuration/release-with-s
 export { default as schedulerRunsOnEveryNode } from './configuration/scheduler-runs-on-every-node';
 export { default as sessionOnOneNode } from './configuration/session-on-one-node';
 export { default as shutdownSignalLost } from './configuration/shutdown-signal-lost';
+export { default as stateOnOneNode } from './configuration/state-on-one-node';
 export { default as swarmStaticQuorumMisconfigured } from './configuration/swarm-static-quorum-misconfigured';
 export { default as uploadOnOneNode } from './configuration/upload-on-one-node';
 export { default as raConfigDurability } from './consensus/ra-config-durability';

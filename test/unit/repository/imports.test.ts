@@ -86,6 +86,7 @@ const importBoundaries: readonly ImportBoundary[] = [
       'processes',
       'stores',
       'replication',
+      'servers',
       'conditions',
       'ranking',
     ]),

@@ -43,7 +43,7 @@ import {
   type ValuePart,
   withPath,
 } from './parts';
-import { childOptionsIn, messageTagOf, placeKeyOf, type StoragePlace, storageReadOf, storageWritesOf, writesTo } from './places';
+import { childArgumentsIn, messageTagOf, placeKeyOf, type StoragePlace, storageReadOf, storageWritesOf, writesTo } from './places';
 
 /**
  * Configures a backward trace. `stopAt`, `from` and `through` are called in that order for each visited expression `e`, where `path`
@@ -163,13 +163,13 @@ export function valuesPassedIntoPort(
     return [flow?.inside?.(file, def, path) ?? withPath(bodiesOf(def), path), [{ def: idOf(def), call: undefined, arity: port.arity }]];
   }
   if (port.kind === 'argument') {
-    const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);
-    const isChild = port.arity === 1 && /^(?:start_link|child_spec)$/.test(port.name);
+    const name = `${port.module}.${port.name}/${port.arity}`;
+    const asChild = /^(?:start_link|child_spec)$/.test(port.name) ? childArgumentsIn(file).get(name) : undefined;
+    const passed = [...callsTo(file, [name]).map(({ args }) => args), ...(asChild ?? [])].map((args) => args[port.index]);
     const items = (port.index === 0 ? (file.captures.get(`${port.module}.${port.name}`) ?? []) : [])
       .filter((capture) => capture.arity === port.arity && moduleOf(file, capture)?.name !== port.module)
       .map((capture) => listGivenTo(file, capture));
-    const options = isChild ? (childOptionsIn(file).get(port.module) ?? []) : [];
-    return [[...withPath([...passed, ...options], path), ...withPath(items, ['item', ...path])], []];
+    return [[...withPath(passed, path), ...withPath(items, ['item', ...path])], []];
   }
   const parts = writesTo(file, port).flatMap(({ way, value, from }) => {
     const rest = stripPathPrefix(way, path);

@@ -1,7 +1,7 @@
 /** Models the places through which values flow other than calls: process state, Agents, ETS tables, messages, replies and child options. */
 
 import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
@@ -153,12 +153,18 @@ export function storageReadOf(file: FileFacts, call: Call, path: Selectors, argu
   return { place: keyedTermPlaceOf(file, call, first), path, fallback: withPath([second], path) };
 }
 
-/** The `argument` of each `{Module, argument}`, by module: a supervisor passes it to `start_link/1`. */
-export const childOptionsIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Expr[]> => {
-  const options = new Map<string, Expr[]>();
+/**
+ * The arguments that child specifications pass, by `Module.function/arity`. `{Module, argument}` passes one to `child_spec/1` and
+ * `start_link/1`; `{Module, :start_link, arguments}` lists them.
+ */
+export const childArgumentsIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly (readonly Expr[])[]> => {
+  const passed = new Map<string, (readonly Expr[])[]>();
   for (const e of file.exprs) {
-    const [module, argument, other] = e.kind === 'tuple' ? e.items : [];
-    if (module?.kind === 'alias' && argument && !other) addToGroup(options, module.name, argument);
+    const [module, second, third, other] = e.kind === 'tuple' ? e.items : [];
+    if (module?.kind !== 'alias' || !second || other) continue;
+    if (!third) for (const name of ['child_spec', 'start_link']) addToGroup(passed, `${module.name}.${name}/1`, [second]);
+    else if (isAtom(second, 'start_link') && third.kind === 'list')
+      addToGroup(passed, `${module.name}.start_link/${third.items.length}`, third.items);
   }
-  return options;
+  return passed;
 });

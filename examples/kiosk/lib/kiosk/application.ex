@@ -8,6 +8,8 @@ defmodule Kiosk.Application do
     children = [
       {Cluster.Supervisor, [topologies, [name: Kiosk.Cluster]]},
       {Phoenix.PubSub, name: Kiosk.PubSub, adapter: Phoenix.PubSub.Redis, node_name: "kiosk"},
+      {Registry, keys: :unique, name: Kiosk.Baskets},
+      {DynamicSupervisor, name: Kiosk.BasketSupervisor},
       {Bandit, plug: Kiosk.Status, thousand_island_options: [shutdown_timeout: 30_000]}
     ]
 

@@ -1,0 +1,111 @@
+/** Decides whether a server that is found by a key holds state that requests on different nodes are meant to share. */
+
+import { firstFound } from '../../elixir/facts';
+import { withSeparateBudget } from '../../elixir/step-budget';
+import { broadcastPattern, knownBehaviours } from '../../libraries/functions';
+import type { Place } from '../../text/positions';
+import {
+  type CallSite,
+  callSitesInFunction,
+  defineCallSearch,
+  findInFunction,
+  libraryEntryOf,
+  maxCallDepth,
+  placeOf,
+  stepAt,
+} from '../calls/call-graph';
+import { instancesOf } from '../processes/instances';
+import { clauseKeyOf } from '../solver/call-paths';
+import { type Code, onceForName } from '../summaries/project-code';
+import { type KeyOrigin, keyOriginsOf, namesOf, type PlacedName } from './process-names';
+import { routingOf } from './routing';
+import { type RequestPath, requestsReaching, sendsTo, startsOf } from './server-calls';
+import type { Server } from './servers';
+
+/** A server with a local name that has a key, whose state a request changes. A request starts it, or a broadcast follows, or both. */
+export interface LocalState {
+  readonly name: PlacedName;
+  readonly writer: RequestPath;
+  readonly starter: RequestPath | undefined;
+  readonly broadcast: CallSite | undefined;
+  /** What a request on another node meets. `either` if the code does not show whether it starts a missing process. */
+  readonly symptom: 'second copy' | 'not found' | 'either';
+  /** Why one process on each node is right, if the code shows that. */
+  readonly exemption: (Place & { readonly why: 'own key' | 'subscribes' | 'registered' | 'routed' }) | undefined;
+}
+
+const localStateMemo = onceForName<LocalState | undefined>();
+
+export const localStateOf = (code: Code, server: Server): LocalState | undefined =>
+  localStateMemo(code, JSON.stringify(server), () => withSeparateBudget(() => findLocalState(code, server)));
+
+function findLocalState(code: Code, server: Server): LocalState | undefined {
+  const names = namesOf(code, server);
+  const name = names.find(({ isKeyed }) => isKeyed);
+  if (!name || names.some(({ kind }) => kind === 'other')) return undefined;
+  const sends = sendsTo(code, server, name);
+  const writers = requestsReaching(
+    code,
+    sends.flatMap(({ site, changesState }) => (changesState ? site : [])),
+  );
+  // A clean-up or a notification changes the state too, but a user's action shows the problem better.
+  const writer = writers.find(([request]) => !/^(?:terminate|handle_info)$/.test(request.function.name)) ?? writers[0];
+  if (!writer || instancesOf(code, server.module)?.per === 'cluster') return undefined;
+  const starts = startsOf(code, server.module);
+  const starters = requestsReaching(code, starts, { throughServers: true });
+  const broadcast = broadcastOf(code, server, writers);
+  if (starters.length === 0 && !broadcast) return undefined;
+
+  const origins = keyOriginsOf(code, server, name);
+  const exempt = (why: NonNullable<LocalState['exemption']>['why'], place: Place | undefined) => place && { ...place, why };
+  const exemption =
+    exempt('own key', origins.find(({ found }) => found === 'own')?.at) ??
+    exempt('subscribes', findAtStart(code, server, subscribes)) ??
+    exempt('registered', findAtStart(code, server, registersInCluster)) ??
+    exempt('routed', routingOf(code, { server, name, sends, starts, requests: [...writers, ...starters] }));
+  const onDemand = starters.find((path) => startsOnDemand(path, writers));
+  const symptom = symptomOf(new Set(origins.map(({ found }) => found)), onDemand !== undefined);
+  return { name, writer, starter: onDemand ?? starters[0], broadcast, symptom, exemption };
+}
+
+/** Whether the request starts the server when a page or connection opens, or just before it uses it. */
+const startsOnDemand = ([request]: RequestPath, writers: readonly RequestPath[]): boolean =>
+  /^(?:mount|handle_params|join|init|websocket_init)$/.test(request.function.name) ||
+  writers.some(([other]) => clauseKeyOf(other) === clauseKeyOf(request));
+
+function symptomOf(origins: ReadonlySet<KeyOrigin>, isOnDemand: boolean): LocalState['symptom'] {
+  if (origins.has('new')) return origins.has('given') ? 'either' : 'not found';
+  return origins.has('given') && isOnDemand ? 'second copy' : 'either';
+}
+
+const broadcasts = defineCallSearch(broadcastPattern, (code, step, { function: fn }) => {
+  // `use` imports a channel's `broadcast`, so the call has no module.
+  const isOfChannel = knownBehaviours.get(fn.behaviour ?? '')?.per === 'connection' && step.calls.startsWith('broadcast');
+  return isOfChannel || libraryEntryOf(code, step)?.does === 'tells all nodes';
+});
+const subscribes = defineCallSearch(/subscribe|listen|join/, (code, step) => libraryEntryOf(code, step)?.does === 'listens');
+const registersInCluster = defineCallSearch(/register/, (code, step) => libraryEntryOf(code, step)?.does === 'registers name');
+
+/** Finds a broadcast to all nodes by the server, or by a clause that sends it a change. */
+function broadcastOf(code: Code, { module }: Server, writers: readonly RequestPath[]): CallSite | undefined {
+  const callbacks = code.functionsOf(module).filter(({ behaviour }) => behaviour !== undefined);
+  const handlersFirst = [...callbacks.filter(({ name }) => /^handle_(?:call|cast|event)$/.test(name)), ...callbacks];
+  const senders = writers.flatMap((path) => path.slice(-2).reverse());
+  return (
+    firstFound([1, maxCallDepth], (hops) =>
+      firstFound(handlersFirst.flatMap(callSitesInFunction), (site) => broadcasts(code, site, hops)),
+    ) ??
+    firstFound(senders, (sender) =>
+      firstFound(callSitesInFunction(sender.function), (site) =>
+        stepAt(site).clause === stepAt(sender).clause ? broadcasts(code, site, 1) : undefined,
+      ),
+    )
+  );
+}
+
+/** Searches the callbacks that run when the server starts. It may defer that work with a message to itself. */
+function findAtStart(code: Code, { module }: Server, search: typeof subscribes): Place | undefined {
+  const starting = code.functionsOf(module).filter(({ name }) => /^(?:start_link|init|handle_continue|handle_info)$/.test(name));
+  const site = firstFound(starting, (fn) => findInFunction(search, code, fn));
+  return site && placeOf(site);
+}

@@ -1,0 +1,144 @@
+/** Traces the name of a server, or the target of a request, to the expression that builds it, and its key to where it is made. */
+
+import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
+import { calledName, children, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../elixir/ir';
+import { hasAnyEffect, knownBehaviours } from '../../libraries/functions';
+import type { Place } from '../../text/positions';
+import { type CallSite, callSitesInFunction, stepAt } from '../calls/call-graph';
+import { defineFlow } from '../solver/flow';
+import { type Code, nameSegmentsOf, onceForName } from '../summaries/project-code';
+import { behaviourFromParameter } from '../summaries/summary';
+import { definitionOf } from '../values/data-flow';
+import { constantOf } from '../values/evaluation/evaluate';
+import { type Flow, parameterAt } from '../values/flow/backward';
+import { everything, type Selectors, withPath } from '../values/flow/parts';
+import type { Server, TracedValue } from './servers';
+
+export interface ProcessName {
+  /**
+   * - `registry`: a key in a local `Registry`.
+   * - `computed`: an atom that is built at run time.
+   * - `atom`: a constant.
+   * - `other`: `{:global, …}`, or a name in any other registry, which may cover the cluster.
+   */
+  readonly kind: 'registry' | 'computed' | 'atom' | 'other';
+  /** What the names of one family share: the registry, the atom, or the text that builds it without its variable parts. */
+  readonly family: string | undefined;
+  /** Whether the name has a part that is not a constant. */
+  readonly isKeyed: boolean;
+}
+
+/** `at` is the expression that builds the name. */
+export type PlacedName = ProcessName & { readonly at: Place };
+
+const atomBuilders = /^(?:(?:String|List)\.to_(?:existing_)?atom|Module\.(?:safe_)?concat|:erlang\.(?:binary|list)_to_(?:existing_)?atom)$/;
+
+function isConstant(file: FileFacts, given: Expr, hops = 4): boolean {
+  const e = definitionOf(file, given);
+  if (constantOf(file, e) !== undefined) return true;
+  const isBuilt = ['tuple', 'list', 'string', 'unknown'].includes(e.kind) || atomBuilders.test(calledName(e));
+  return isBuilt && hops > 0 && children(e).every((part) => isConstant(file, part, hops - 1));
+}
+
+function nameBuiltBy(file: FileFacts, e: Expr, path: Selectors): ProcessName | undefined {
+  if (e.kind === 'call' && calledName(e) === 'Registry.lookup' && e.args[0])
+    return { kind: 'registry', family: constantOf(file, e.args[0]), isKeyed: true };
+  if (e.kind === 'call' && hasAnyEffect(e, 'finds processes')) return { kind: 'other', family: e.module, isKeyed: true };
+  if (path.length > 0 || isAtom(e, 'nil')) return undefined;
+  if (e.kind === 'atom' || e.kind === 'alias') return { kind: 'atom', family: constantOf(file, e), isKeyed: false };
+  if ((e.kind === 'unknown' && textOf(file, e.range).startsWith(':"')) || atomBuilders.test(calledName(e)))
+    return { kind: 'computed', family: textOf(file, e.range).replace(/#\{.*?\}/g, '*'), isKeyed: !isConstant(file, e) };
+  const [, module, key] = tupleItems(e);
+  if (!module || (tagOf(e) !== 'via' && tagOf(e) !== 'global')) return undefined;
+  if (!key || constantOf(file, module) !== 'Registry') return { kind: 'other', family: undefined, isKeyed: !isConstant(file, e) };
+  const [registry] = tupleItems(definitionOf(file, key));
+  return { kind: 'registry', family: registry && constantOf(file, registry), isKeyed: !isConstant(file, key) };
+}
+
+const nameFlow: Flow<ProcessName> = {
+  from: nameBuiltBy,
+  through(_, e, path) {
+    if (e.kind === 'call' && /^(?:GenServer|Process)\.whereis$/.test(calledName(e))) return withPath(e.args, path);
+    return path.length === 0 && tagOf(e) === 'local' ? withPath([tupleItems(e)[1]], []) : undefined;
+  },
+};
+
+const givenNames = defineFlow('names of servers', {
+  ...nameFlow,
+  // `via(:lobby)` has no key, although `via/1` takes one.
+  stopAt: (file, e, path) => path.length === 0 && e.kind === 'call' && e.args.length > 0 && e.args.every((arg) => isConstant(file, arg)),
+  crosses: ['result', 'caller', 'argument'],
+});
+
+const targetNames = defineFlow('targets of requests', { ...nameFlow, crosses: ['result', 'caller'] });
+
+/** Returns the names that the server may get, from its own code or from the code that starts it. */
+export function namesOf(code: Code, server: Server): readonly PlacedName[] {
+  const { path, name, registry } = server;
+  const trace = ({ id, path: part }: TracedValue) => givenNames.at(code, path, id, part).map(({ found, at }) => ({ ...found, at }));
+  const registryOf = (value: TracedValue) => trace(value).find(({ kind }) => kind === 'atom')?.family;
+  if (registry) {
+    const family = registryOf(registry);
+    const isUnique = family !== undefined && registryStartOf(code, family)?.keys !== ':duplicate';
+    const isKeyed = trace(name).every(({ kind }) => kind !== 'atom');
+    return isUnique ? [{ kind: 'registry', family, isKeyed, at: { path, range: server.range } }] : [];
+  }
+  return trace(name).map((each) =>
+    each.kind === 'registry' ? { ...each, family: each.family ?? registryOf({ ...name, path: [...name.path, '2/3:via', '0/'] }) } : each,
+  );
+}
+
+/** Returns the names that the expression `id` of a file may be or look up, without following a parameter to other files. */
+export const targetsOf = (code: Code, path: string, id: number): readonly ProcessName[] =>
+  targetNames.at(code, path, id).map(({ found }) => found);
+
+/**
+ * - `own`: the node, the process or the page that starts the server, or a new reference. Nobody else asks for such a key.
+ * - `new`: generated for this start.
+ * - `given`: a callback or a request handler receives it.
+ */
+export type KeyOrigin = 'own' | 'new' | 'given';
+
+const keyOrigins = defineFlow<KeyOrigin>('keys of servers', {
+  from(file, e, path) {
+    if (path[0] === everything && isOwnIdentity(file, e)) return 'own';
+    if (e.kind === 'call' && hasAnyEffect(e, 'draws at random', 'reads wall clock', 'inserts rows')) return 'new';
+    if (calledName(e) === 'System.unique_integer') return 'new';
+    const { def, clause } = parameterAt(file, e)?.owner ?? {};
+    return (def?.callback ? def.name !== 'init' : behaviourFromParameter(clause?.patterns[0])) ? 'given' : undefined;
+  },
+  through: (_, e, path) => (e.kind === 'unknown' ? withPath(children(e), path) : undefined),
+  crosses: ['result', 'caller', 'argument'],
+});
+
+function isOwnIdentity(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'field') return /^(?:(?:Kernel|:erlang)\.(?:node|self|make_ref)|Node\.self)$/.test(calledName(e));
+  const isPage = moduleOf(file, e)?.behaviours.some((name) => knownBehaviours.get(name)?.per === 'LiveView') === true;
+  return isPage && e.name === 'id' && isVariable(e.subject, 'socket');
+}
+
+/** Returns where the parts of the server's key come from, as far as the code shows it. */
+export function keyOriginsOf(code: Code, server: Server, { kind }: ProcessName): readonly { found: KeyOrigin; at: Place }[] {
+  const key = kind === 'registry' && !server.registry ? ['2/3:via', '1/'] : [];
+  return keyOrigins.at(code, server.path, server.name.id, [...server.name.path, ...key, everything]);
+}
+
+const registryCallsMemo = onceForName<readonly CallSite[]>();
+
+/** Returns the calls of `Registry` that name the registry, including its child specification. */
+export const registryCallsOf = (code: Code, registry: string): readonly CallSite[] =>
+  registryCallsMemo(code, registry, () =>
+    code
+      .filesWith([...nameSegmentsOf(registry), /\bRegistry[.,]/])
+      .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
+      .filter((site) => {
+        const { calls, args } = stepAt(site);
+        return calls.startsWith('Registry.') && (args[0]?.options?.name ?? args[0]?.constant) === registry;
+      }),
+  );
+
+/** Returns the place that starts a registry, and its `keys` option. */
+export function registryStartOf(code: Code, registry: string): { readonly site: CallSite; readonly keys: string | undefined } | undefined {
+  const site = registryCallsOf(code, registry).find((each) => stepAt(each).args[0]?.options);
+  return site && { site, keys: stepAt(site).args[0]?.options?.keys };
+}

@@ -1,0 +1,104 @@
+/** Finds the places that start a GenServer, Agent or state machine, and what each clause of such a server does to its state. */
+
+import { callsTo, type FileFacts, functionClauseOf, functionsIn, moduleOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, tupleItems } from '../../elixir/ir';
+import { genServerLikeModules, knownBehaviours } from '../../libraries/functions';
+import type { Place } from '../../text/positions';
+import { handlerFactsIn } from '../replication/state-changes';
+import type { Code } from '../summaries/project-code';
+import { parameterIndexOf } from '../values/bindings';
+import { exprsRunBy, resultsOf } from '../values/data-flow';
+import { constantOf, optionsIn } from '../values/evaluation/evaluate';
+import type { Selectors } from '../values/flow/parts';
+
+/** A value for a flow to trace: the part `path` of the expression `id`. */
+export interface TracedValue {
+  readonly id: number;
+  readonly path: Selectors;
+}
+
+/** A start of a server that may give it a name. The place is that of the name, or of the options that may hold it. */
+export interface Server extends Place {
+  /** The callback module. An Agent has none, so it is the module that starts it. */
+  readonly module: string;
+  readonly isAgent: boolean;
+  /** The name or, for a server that calls `Registry.register` itself, the key. */
+  readonly name: TracedValue;
+  /** The first argument of that `Registry.register`. */
+  readonly registry?: TracedValue;
+}
+
+/** The modules that start servers, and send requests to them. */
+export const serverModules: readonly string[] = [...genServerLikeModules, ':gen_statem', 'Agent'];
+
+export const serversIn = (file: FileFacts): readonly Server[] => [
+  ...file.exprs.flatMap((e) => startedBy(file, e) ?? []),
+  ...callsTo(file, ['Registry.register/3']).flatMap((call) => registeredBy(file, call) ?? []),
+];
+
+/** Reads a call, also one that a child specification writes as `{module, function, arguments}`. */
+function invocationOf(file: FileFacts, e: Expr): Pick<Call, 'module' | 'name' | 'args'> | undefined {
+  if (e.kind === 'call') return e;
+  const [module, name, args] = tupleItems(e, 3);
+  return module && name?.kind === 'atom' && args?.kind === 'list'
+    ? { module: constantOf(file, module), name: name.value, args: args.items }
+    : undefined;
+}
+
+function startedBy(file: FileFacts, e: Expr): Server | undefined {
+  const { module: starter = '', name, args = [] } = invocationOf(file, e) ?? {};
+  if ((name !== 'start' && name !== 'start_link') || !serverModules.includes(starter)) return undefined;
+  const [isAgent, isErlang] = [starter === 'Agent', starter.startsWith(':')];
+  if (!(isAgent ? [2, 4] : [isErlang ? 4 : 3]).includes(args.length)) return undefined;
+  const [given, callbacks] = (isErlang ? args : [args.at(-1), args[0]]) as readonly [Expr, Expr];
+  const module = isAgent ? moduleOf(file, e)?.name : constantOf(file, callbacks);
+  if (module === undefined) return undefined;
+  const written = isErlang ? given : optionsIn(file, given).get('name');
+  const range = { ...(written ?? given).range };
+  return { module, isAgent, path: file.path, range, name: { id: given.id, path: isErlang ? [] : ['.name'] } };
+}
+
+function registeredBy(file: FileFacts, call: Call): Server | undefined {
+  const [registry, key] = call.args as readonly [Expr, Expr];
+  const module = moduleOf(file, call);
+  const starting = module?.functions.filter(({ name, callback }) => callback && (name === 'init' || name === 'handle_continue')) ?? [];
+  const bodies = starting.flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
+  if (!module?.behaviours.some((name) => serverModules.includes(name)) || !exprsRunBy(file, bodies).includes(call)) return undefined;
+  const place = { path: file.path, range: { ...call.callee } };
+  return { ...place, module: module.name, isAgent: false, name: { id: key.id, path: [] }, registry: { id: registry.id, path: [] } };
+}
+
+/** A clause that handles a call or a cast. */
+export interface RequestHandler {
+  readonly module: string;
+  /** The tags of the messages that it matches. Empty if it may match any. */
+  readonly tags: readonly string[];
+  readonly changesState: boolean;
+}
+
+export const requestHandlersOf = (code: Code, module: string): readonly RequestHandler[] =>
+  [
+    ...code
+      .gatherAt(module, handlerFactsIn)
+      .filter(({ name }) => name === 'handle_call' || name === 'handle_cast')
+      .map(({ module: own, tags, changes }) => ({ module: own, tags, changesState: changes.length > 0 })),
+    ...code.gatherAt(module, machineHandlersIn),
+  ].filter((each) => each.module === module);
+
+/** Returns the clauses of `handle_event/4` and of state functions whose event is a call or a cast. */
+const machineHandlersIn = (file: FileFacts): readonly RequestHandler[] =>
+  functionsIn(file)
+    .filter(({ module }) => module.behaviours.some((name) => knownBehaviours.get(name)?.anyOfArity))
+    .flatMap(({ clauses }) => clauses)
+    .filter(({ clause }) => ['call', 'cast'].includes(atomOrTagOf(clause.patterns[0]) ?? ''))
+    .map(({ def, clause }) => {
+      const tag = atomOrTagOf(clause.patterns[1]);
+      const changesState = !resultsOf(clause.body).every((result) => keepsData(file, result));
+      return { module: def.module.name, tags: tag === undefined ? [] : [`:${tag}`], changesState };
+    });
+
+function keepsData(file: FileFacts, result: Expr): boolean {
+  const [tag, data] = [atomOrTagOf(result), tupleItems(result)[1]];
+  if (tag !== 'keep_state' || !data) return tag === 'keep_state_and_data';
+  return parameterIndexOf(file, data) === (functionClauseOf(file, result)?.def.arity ?? 0) - 1;
+}
