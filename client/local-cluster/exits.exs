@@ -17,11 +17,10 @@ defmodule Netsplit.LocalNode.Exits do
   # A supervisor that gives up exits with `:shutdown`. Only its reports have the cause, and Elixir
   # does not log those. A filter runs in the process that logs.
   defp note_failure(%{msg: {:report, %{label: {:supervisor, context}, report: report}}}, watchers)
-       when context in [:start_error, :child_terminated] do
+       when context in [:start_error, :child_terminated, :shutdown] do
     with {:ok, app} <- :application.get_application(),
          %{^app => watcher} <- watchers,
-         reason when reason != :shutdown <- report[:reason],
-         do: send(watcher, {:failed, report[:offender][:id], reason})
+         do: send(watcher, {context, self(), report[:offender], report[:reason]})
 
     :ignore
   end
@@ -30,7 +29,10 @@ defmodule Netsplit.LocalNode.Exits do
 
   defp monitor(app, changed) do
     master = :application_controller.get_master(app)
-    reason = if is_pid(master), do: await_exit(Process.monitor(master), nil)
+
+    reason =
+      if is_pid(master), do: await_exit(Process.monitor(master), top_supervisor(master), %{})
+
     reason = String.replace(reason || "its terminal shows why", ~r/\s+/, " ")
     say("The application #{app} exited on #{node()}: #{reason}")
     tell("exited #{app} #{reason}")
@@ -41,10 +43,24 @@ defmodule Netsplit.LocalNode.Exits do
     monitor(app, changed)
   end
 
-  defp await_exit(monitor, failure) do
+  defp top_supervisor(master) do
+    with {supervisor, _module} <- :application_master.get_child(master), do: supervisor
+  end
+
+  # `failures` has the last failure below each supervisor. It explains an exit only if that
+  # supervisor then gave up: otherwise the child was restarted.
+  defp await_exit(monitor, top, failures) do
     receive do
-      {:failed, child, reason} -> await_exit(monitor, {child, reason})
-      {:DOWN, ^monitor, _, _, reason} -> describe(reason, failure)
+      {:shutdown, supervisor, _child, _reason} ->
+        {failure, others} = Map.pop(failures, supervisor)
+        await_exit(monitor, top, Map.put(others, {:gave_up, supervisor}, failure))
+
+      {_context, supervisor, child, reason} ->
+        {inner, others} = Map.pop(failures, {:gave_up, child[:pid]})
+        await_exit(monitor, top, Map.put(others, supervisor, inner || {child[:id], reason}))
+
+      {:DOWN, ^monitor, _, _, reason} ->
+        describe(reason, failures[{:gave_up, top}])
     end
   end
 

@@ -1,7 +1,8 @@
 defmodule Netsplit.LocalNode.Names do
   @moduledoc """
   Finds the names of `:global` and of Horde's registries that had several processes before a heal,
-  and which of those copies ended. `Netsplit.LocalNode.Report` puts that into words.
+  what became of those copies, and who has each name now. `Netsplit.LocalNode.Report` puts that
+  into words.
   """
 
   @compile {:no_warn_undefined, Horde.Registry}
@@ -20,7 +21,11 @@ defmodule Netsplit.LocalNode.Names do
   @type key :: {atom, term}
   @typedoc "A process, and its module if that is one of the project's."
   @type copy :: {pid, module | nil}
-  @type outcome :: %{key: key, modules: [module], copies: [{node, :runs | :ended | :unknown}]}
+  @typedoc "Who has a name: one of the copies, or a process that started since."
+  @type holder :: {:copy | :new, node} | :nobody | :disputed
+  @typedoc "A `:nameless` copy still runs, but no node finds it under its name."
+  @type state :: :named | :nameless | :ended | :unknown
+  @type outcome :: %{key: key, modules: [module], holder: holder, copies: [{node, state}]}
 
   @doc "Records the names whose process runs on this node. Call it before the nodes reconnect."
   @spec record([atom]) :: :ok
@@ -67,26 +72,44 @@ defmodule Netsplit.LocalNode.Names do
     end
   end
 
-  # Whether no name has two running copies, and no further copy ends for a moment.
+  # Whether the copies that lost their name have ended, and nothing changes for a moment.
   defp quiet?(twice, nodes) do
     before = outcomes(twice, nodes)
     Process.sleep(@quiet_ms)
-    single? = fn %{copies: copies} -> Enum.count(copies, &(elem(&1, 1) == :runs)) < 2 end
-    Enum.all?(before, single?) and outcomes(twice, nodes) == before
+
+    Enum.all?(before, &(:nameless not in Keyword.values(&1.copies))) and
+      outcomes(twice, nodes) == before
   end
 
   defp outcomes(twice, nodes) do
+    views = ask(nodes, __MODULE__, :holders, [Enum.map(twice, &elem(&1, 0))])
     pids = for {_key, copies} <- twice, {pid, _module} <- copies, do: pid
+    pids = Enum.uniq(pids ++ Enum.flat_map(views, &Map.values/1))
     states = nodes |> ask(__MODULE__, :states, [pids]) |> Enum.concat() |> Map.new()
 
     for {key, copies} <- twice do
+      # A registry lists a process for a moment after it has ended.
+      named = for view <- views, uniq: true, do: if(states[view[key]] != :ended, do: view[key])
+
       %{
         key: key,
         modules: for({_pid, module} <- copies, module, uniq: true, do: module),
-        copies: for({pid, _module} <- copies, do: {node(pid), Map.get(states, pid, :unknown)})
+        holder: holder(named, copies),
+        copies: for({pid, _module} <- copies, do: {node(pid), state(states[pid], pid in named)})
       }
     end
   end
+
+  defp holder([nil], _copies), do: :nobody
+
+  defp holder([pid], copies),
+    do: {if(List.keymember?(copies, pid, 0), do: :copy, else: :new), node(pid)}
+
+  defp holder(_several, _copies), do: :disputed
+
+  defp state(:runs, named?), do: if(named?, do: :named, else: :nameless)
+  defp state(:ended, _named?), do: :ended
+  defp state(nil, _named?), do: :unknown
 
   defp registries do
     horde =

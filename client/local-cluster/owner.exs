@@ -29,9 +29,25 @@ defmodule Netsplit.LocalNode.Owner do
          do: halt()
   end
 
+  @doc "Sends a structured message, as a line of JSON. It may hold maps, lists, strings and booleans."
+  @spec tell(String.t(), map) :: :ok
+  def tell(type, fields), do: tell(json(Map.put(fields, :type, type)))
+
   @doc "Prints in the node's terminal."
   @spec say(String.t()) :: :ok
   def say(text), do: IO.puts(IO.ANSI.format([:magenta, :bright, "\n[netsplit] ", text]))
+
+  defp json(value) when is_boolean(value), do: to_string(value)
+  defp json(list) when is_list(list), do: "[#{Enum.map_join(list, ",", &json/1)}]"
+
+  defp json(%{} = map),
+    do: "{#{Enum.map_join(map, ",", fn {key, value} -> ~s("#{key}":#{json(value)}) end)}}"
+
+  # The extension's reader also ends a line at U+2028 and U+2029.
+  defp json(text) do
+    escape = fn <<char::utf8>> -> "\\u" <> Base.encode16(<<char::16>>) end
+    ~s("#{String.replace(text, ~r/["\\\x00-\x1F\x{2028}\x{2029}]/u, escape)}")
+  end
 
   defp loop(socket) do
     receive do

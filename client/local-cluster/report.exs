@@ -1,7 +1,7 @@
 defmodule Netsplit.LocalNode.Report do
   @moduledoc "Says after a heal what ran on both sides, in each terminal and to the extension."
 
-  import Netsplit.LocalNode.Owner, only: [tell: 1]
+  import Netsplit.LocalNode.Owner, only: [tell: 2]
   alias Netsplit.LocalNode.Names
 
   # A registry with more names than this gets one line for all.
@@ -15,56 +15,81 @@ defmodule Netsplit.LocalNode.Report do
     scope = "Compared only the names in #{join(Enum.map(registries, &inspect/1))}"
 
     if twice == [] do
-      publish(nodes, "compared", ["#{scope}: none was in use on both sides at the heal.#{missed}"])
+      publish([], nodes, "#{scope}: none was in use on both sides at the heal.#{missed}")
     else
       say(nodes, "Waiting for the registries to settle…")
-      spawn(fn -> report(Names.settle(twice, nodes), nodes, "#{scope}.#{missed}") end)
+      spawn(fn -> publish(Names.settle(twice, nodes), nodes, "#{scope}.#{missed}") end)
     end
   end
 
-  defp report(outcomes, nodes, scope) do
-    for module <- modules(outcomes),
-        source = module.module_info(:compile)[:source],
-        do: tell("source #{inspect(module)} #{source}")
-
+  # The extension's `HealReport` has the fields of the message.
+  defp publish(outcomes, nodes, scope) do
     by_registry = Enum.chunk_by(outcomes, &elem(&1.key, 0))
-    publish(nodes, "twice", Enum.flat_map(by_registry, &lines/1) ++ [scope])
+    lines = Enum.flat_map(by_registry, &lines/1) ++ [scope]
+    Enum.each(lines, &say(nodes, &1))
+
+    sources =
+      for module <- modules(outcomes),
+          source = module.module_info(:compile)[:source],
+          do: %{module: inspect(module), file: to_string(source)}
+
+    tell("healed", %{lines: lines, hasDuplicates: outcomes != [], sources: sources})
   end
 
   defp lines(outcomes) when length(outcomes) <= @named do
-    for %{key: {registry, name}, modules: modules, copies: copies} <- outcomes do
-      "#{text(name)} in #{inspect(registry)}#{of(modules -- [name])} " <>
-        "ran on #{join(Keyword.keys(copies))} at once. #{fate(copies)}"
+    for %{key: {registry, name}, modules: modules, holder: holder, copies: copies} <- outcomes do
+      subject = "#{text(name)} in #{inspect(registry)}#{of(modules -- [name])}"
+
+      paragraph([
+        "#{subject} ran on #{join(Keyword.keys(copies))} at once.",
+        holder(holder) | fate(copies)
+      ])
     end
   end
 
   defp lines([%{key: {registry, _name}} | _] = outcomes) do
     examples = Enum.take(Enum.uniq(Enum.uniq_by(outcomes, & &1.modules) ++ outcomes), @named)
     copies = Enum.flat_map(outcomes, & &1.copies)
-    doubled = Enum.count(outcomes, &match?([_, _ | _], nodes_in(&1.copies, :runs)))
-    ended = Enum.sort(Enum.frequencies(nodes_in(copies, :ended)))
-    counts = join(for {node, count} <- ended, do: "#{count} on #{node}")
+    holders = Enum.sort(Enum.frequencies_by(outcomes, &kind(&1.holder)))
+    {ended, nameless} = {counts(copies, :ended), counts(copies, :nameless)}
 
     sentences = [
       "#{length(outcomes)} names in #{inspect(registry)}#{of(modules(outcomes))} ran on several " <>
         "nodes at once, such as #{join(Enum.map(examples, &text(elem(&1.key, 1))))}.",
-      ended != [] && "Copies that ended, with their state: #{counts}.",
-      doubled > 0 && "Names with several copies that still run: #{doubled}.",
+      "Who has them now: #{join(for {kind, count} <- holders, do: "#{kind} (#{count})")}.",
+      ended != [] && "Copies that ended, with their state: #{join(ended)}.",
+      nameless != [] && "Copies that run on without their name: #{join(nameless)}.",
       unknown(copies)
     ]
 
     [paragraph(sentences)]
   end
 
-  defp fate(copies) do
-    {ended, runs} = {nodes_in(copies, :ended), nodes_in(copies, :runs)}
+  defp holder({:copy, node}), do: "The copy on #{node} has the name now."
+  defp holder({:new, node}), do: "A new process on #{node} has the name now."
+  defp holder(:nobody), do: "Nobody has the name now."
+  defp holder(:disputed), do: "The nodes still disagree on who has the name."
 
-    paragraph([
+  defp kind({:copy, _node}), do: "one of the copies"
+  defp kind({:new, _node}), do: "a new process"
+  defp kind(:nobody), do: "nobody"
+  defp kind(:disputed), do: "the nodes disagree"
+
+  defp fate(copies) do
+    {ended, nameless} = {nodes_in(copies, :ended), nodes_in(copies, :nameless)}
+
+    [
       match?([_], ended) && "The copy on #{join(ended)} ended, with its state.",
       match?([_, _ | _], ended) && "The copies on #{join(ended)} ended, with their state.",
-      match?([_, _ | _], runs) && "The copies on #{join(runs)} still run.",
+      match?([_], nameless) && "The copy on #{join(nameless)} runs on without the name.",
+      match?([_, _ | _], nameless) && "The copies on #{join(nameless)} run on without the name.",
       unknown(copies)
-    ])
+    ]
+  end
+
+  defp counts(copies, state) do
+    for {node, count} <- Enum.sort(Enum.frequencies(nodes_in(copies, state))),
+        do: "#{count} on #{node}"
   end
 
   defp unknown(copies) do
@@ -83,11 +108,6 @@ defmodule Netsplit.LocalNode.Report do
 
   defp join([_, _, _ | _] = items), do: "#{hd(items)}, #{join(tl(items))}"
   defp join(items), do: Enum.join(items, " and ")
-
-  defp publish(nodes, word, lines) do
-    Enum.each(lines, &say(nodes, &1))
-    tell(Enum.join([word | lines], " "))
-  end
 
   defp say(nodes, line),
     do: Enum.each(nodes, &Process.send({Netsplit.LocalNode, &1}, {:say, line}, [:noconnect]))

@@ -240,13 +240,23 @@ step('a write fails on the node that is cut off and succeeds on the others, and 
   }
 });
 
+step('after a heal, a notification says that nobody has a name whose copies both run on', async () => {
+  await choose('connected', 'Cut Off a Node', 'a@127.0.0.1');
+  await status('cut a | b c').waitFor();
+  const register = ':global.register_name(:lost, spawn(fn -> Process.sleep(:infinity) end), &:global.notify_all_name/3)';
+  for (const name of ['a', 'b']) await enter(name, `{:lost, ${register}}`, '{:lost, :yes}');
+  await choose('cut a | b c', 'Heal');
+  await message('Nobody has the name now. The copies on a@127.0.0.1 and b@127.0.0.1 run on without the name.');
+});
+
 step('after a heal, a notification names the process that was lost as plain text, and opens its module', async () => {
   await choose('connected', 'Cut Off a Node', 'a@127.0.0.1');
   await status('cut a | b c').waitFor();
   const register = 'Agent.start(Shop, :hello, [], name: {:global, "[go](command:workbench.action.quit)"})';
   for (const name of ['a', 'b']) await enter(name, `{:agent, elem(${register}, 0)}`, '{:agent, :ok}');
   await choose('cut a | b c', 'Heal');
-  const fate = /\(Shop\) ran on a@127.0.0.1 and b@127.0.0.1 at once. The copy on [ab]@127.0.0.1 ended, with its state/;
+  const fate =
+    /\(Shop\) ran on a@127.0.0.1 and b@127.0.0.1 at once. The copy on [ab]@127.0.0.1 has the name now. The copy on [ab]@127.0.0.1 ended, with its state/;
   const report = workbench.messages().filter({ hasText: fate }).filter({ hasText: 'command:workbench.action.quit' });
   await report.waitFor();
   await workbench.picture('local cluster report');

@@ -40,45 +40,58 @@ test('a heal names what ran on both sides, and a fourth node must be hidden', as
 
   await t.test('a name on one side and Swoosh’s mailbox are no finding, and that is no all-clear', async () => {
     assert.deepEqual(await healAfter('Shop.Cart.start(node()); Shop.Cart.start(Swoosh.Adapters.Local.Storage.Memory)'), {
-      text: `${scope}: none was in use on both sides at the heal.`,
+      lines: [`${scope}: none was in use on both sides at the heal.`],
       hasDuplicates: false,
       sources: [],
     });
   });
 
   await t.test('the copy that ended is named with its module, also in each terminal', async () => {
-    const report = await healAfter('Shop.Cart.start({:cart, "Zoë\\n"})');
-    c.enter('{:kept, node(:global.whereis_name({:cart, "Zoë\\n"}))}');
-    const lost = (await c.shows('{:kept, ')).includes('{:kept, :"a@') ? 'b' : 'a';
-    const fate = `in :global (Shop.Cart) ran on a@127.0.0.1 and b@127.0.0.1 at once. The copy on ${lost}@127.0.0.1 ended, with its state.`;
-    assert.deepEqual(report, { text: `{:cart, "Zoë\\n"} ${fate} ${scope}.`, hasDuplicates: true, sources });
+    const report = await healAfter('Shop.Cart.start({:cart, "Zoë\\n\\u2028"})');
+    c.enter('{:kept, node(:global.whereis_name({:cart, "Zoë\\n\\u2028"}))}');
+    const [kept, lost] = (await c.shows('{:kept, ')).includes('{:kept, :"a@') ? 'ab' : 'ba';
+    const fate = `in :global (Shop.Cart) ran on a@127.0.0.1 and b@127.0.0.1 at once. The copy on ${kept}@127.0.0.1 has the name now. The copy on ${lost}@127.0.0.1 ended, with its state.`;
+    const [name] = /^\{:cart, "Zoë\\n(?:\u2028|\\u2028)"\}/.exec(report.lines[0] ?? '') ?? [];
+    assert.deepEqual(report, { lines: [`${name} ${fate}`, `${scope}.`], hasDuplicates: true, sources });
     for (const node of [a, b, c]) await node.shows(fate);
   });
 
   await t.test('many names are one line', async () => {
-    const { text } = await healAfter('for id <- 1..500, do: Shop.Cart.start(id)');
+    const { lines } = await healAfter('for id <- 1..500, do: Shop.Cart.start(id)');
     const counts =
-      /^500 names in :global \(Shop\.Cart\) .* such as 1, 2 and 3\. Copies that ended, with their state: 500 on [ab]@[\d.]+ Compared/;
-    assert.match(text, counts);
+      /^500 names in :global \(Shop\.Cart\) .* such as 1, 2 and 3\. Who has them now: one of the copies \(500\)\. Copies that ended, with their state: 500 on [ab]@[\d.]+$/;
+    assert.match(lines[0] ?? '', counts);
   });
 
   const register = (name: string, process: string, resolver: string) =>
     `:global.register_name(${name}, spawn(fn -> ${process} end), &:global.${resolver}/3)`;
 
-  await t.test('copies that outlive the conflict are not said to have ended', async () => {
-    const report = await healAfter(register(':stays', 'Process.sleep(:infinity)', 'random_notify_name'));
-    assert.match(
-      report.text,
-      /^:stays in :global ran on .* at once\. The copies on a@127\.0\.0\.1 and b@127\.0\.0\.1 still run\. Compared/,
+  await t.test('each name has a line that says who has it now, although its copies outlive the conflict', async () => {
+    const stay = 'Process.sleep(:infinity)';
+    // The name is free only once `:global` has finished resolving the conflict.
+    const restart = 'Enum.find(Stream.interval(10), fn _ -> match?({:ok, _}, Shop.Cart.start(:replaced)) end)';
+    const replace = `receive do: (_ -> if node() == :"a@127.0.0.1", do: ${restart}); ${stay}`;
+    const { lines } = await healAfter(
+      [
+        register(':kept', stay, 'random_notify_name'),
+        register(':lost', stay, 'notify_all_name'),
+        register(':replaced', replace, 'notify_all_name'),
+      ].join('; '),
     );
-    assert.deepEqual(report.sources, []);
+    const [kept = '', ...others] = lines.map((line) => line.replaceAll('@127.0.0.1', '').replace(' in :global ran on a and b at once', ''));
+    assert.match(kept, /^:kept\. The copy on ([ab]) has the name now\. The copy on (?!\1)[ab] runs on without the name\.$/);
+    assert.deepEqual(others, [
+      ':lost. Nobody has the name now. The copies on a and b run on without the name.',
+      ':replaced. A new process on a has the name now. The copies on a and b run on without the name.',
+      `${scope}.`,
+    ]);
   });
 
   await t.test('it waits for a last copy that ends a moment after the other', async () => {
-    const { text } = await healAfter(
+    const { lines } = await healAfter(
       register(':slow', 'receive do: (_ -> if node() == :"a@127.0.0.1", do: Process.sleep(300))', 'notify_all_name'),
     );
-    assert.match(text, /^:slow .* The copies on a@127\.0\.0\.1 and b@127\.0\.0\.1 ended, with their state\. Compared/);
+    assert.match(lines[0] ?? '', /^:slow .* Nobody has the name now\. The copies on a@\S+ and b@\S+ ended, with their state\.$/);
   });
 
   await t.test('a visible fourth node refuses the cut, and a hidden one leaves the majority connected', async () => {
@@ -116,11 +129,33 @@ test('an application that exits is reported with the cause, until it runs again'
   a.enter('Application.stop(:shop)');
   await until(() => exitOn('a') === 'it was stopped');
   // Each node drops the name on its own, a moment after the process has ended.
-  b.enter('Enum.find(Stream.interval(10), fn _ -> :global.whereis_name(:only) == :undefined end); Application.start(:shop)');
+  const startAgain = 'Enum.find(Stream.interval(10), fn _ -> Application.start(:shop) == :ok end)';
+  b.enter(startAgain);
   await until(() => !exitOn('b'));
   b.enter(
     'for _ <- Stream.take_while(Stream.interval(10), fn _ -> Process.whereis(Shop) end), do: GenServer.cast({:global, :only}, :crash)',
   );
   await until(() => exitOn('b') !== undefined);
   assert.equal(exitOn('b'), 'Shop.Cart failed: an exception was raised: ** (RuntimeError) out of');
+
+  async function exitAfter(code: string): Promise<string | undefined> {
+    b.enter(startAgain);
+    await until(() => !exitOn('b'));
+    b.enter(code);
+    await until(() => exitOn('b') !== undefined);
+    return exitOn('b');
+  }
+  const crashOnce = 'GenServer.stop({:global, :only}, :unrelated); Supervisor.count_children(Shop)';
+  const addChild = (id: string, start: string) => `Supervisor.start_child(Shop, %{id: ${id}, start: ${start}})`;
+  const quitter = (reason: string) => `{Task, :start_link, [fn -> exit(${reason}) end]}`;
+
+  await t.test('a crash that was followed by a restart is not blamed for a later exit', async () => {
+    assert.equal(await exitAfter(`${crashOnce}; Supervisor.stop(Shop, :shutdown)`), 'shutdown');
+    assert.equal(await exitAfter(`${crashOnce}; ${addChild(':quitter', quitter(':shutdown'))}`), ':quitter failed: shutdown');
+  });
+
+  await t.test('the cause is found below a supervisor that gave up', async () => {
+    const inner = `{Supervisor, :start_link, [[%{id: :deep, start: ${quitter(':empty')}}], [strategy: :one_for_one]]}`;
+    assert.equal(await exitAfter(addChild(':inner', inner)), ':deep failed: :empty');
+  });
 });

@@ -49,7 +49,8 @@ test('after a heal, the report agrees with what Horde did, also in a registry th
       'games = Shop.play([{Shop.Slow, "x"}, {Shop.Games, node()} | Enum.map(1..20, &{Shop.Games, &1})]); {:playing, length(games)}',
     );
   for (const node of [a, b]) await node.shows('{:playing, 22}');
-  const { text, sources } = await heal();
+  const { lines, sources } = await heal();
+  const text = lines.join(' ');
   t.diagnostic(text);
 
   assert.deepEqual(sources, [{ module: 'Shop.Game', file: path.join(cwd, 'lib/shop.ex') }]);

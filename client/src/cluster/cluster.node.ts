@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import type { Variables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
-import type { Owner } from './owner.node';
+import type { HealReport, Owner } from './owner.node';
 
 /** The names in the comments of generated code, so that nodes which are started by hand have the same data. */
 export const names = ['a', 'b', 'c'];
@@ -20,15 +20,6 @@ interface RunningNode {
   peers: readonly string[];
   /** The reason of each application that has exited. */
   readonly exits: Map<string, string>;
-}
-
-/** What a heal found: see `client/local-cluster/report.exs`. */
-export interface HealReport {
-  readonly text: string;
-  /** Whether any name had several processes. */
-  readonly hasDuplicates: boolean;
-  /** The modules of those processes, where they are the project's own. */
-  readonly sources: readonly { readonly module: string; readonly file: string }[];
 }
 
 export class Cluster extends EventEmitter<{ change: []; healed: [HealReport] }> {
@@ -57,10 +48,7 @@ export class Cluster extends EventEmitter<{ change: []; healed: [HealReport] }> 
       if (this.nodes.get(name) === node) this.nodes.delete(name);
       if (this.nodes.size === 0) this.cutOff = undefined;
     });
-    const sources: HealReport['sources'][number][] = [];
-    on('source', (module, ...file) => sources.push({ module, file: file.join(' ') }));
-    for (const word of ['compared', 'twice'])
-      on(word, (...text) => this.emit('healed', { text: text.join(' '), hasDuplicates: word === 'twice', sources: sources.splice(0) }));
+    owner.messages.on('healed', (report) => this.emit('healed', report));
     return { NETSPLIT_OWNER: owner.address, ...(this.cutOff && { NETSPLIT_CUT_OFF: nodeOf(this.cutOff) }) };
   }
 

@@ -1,13 +1,13 @@
 /** The notification after *Heal*. */
 import { commands, Uri, window } from 'vscode';
-import type { HealReport } from './cluster.node';
+import type { HealReport } from './owner.node';
 
 /** More buttons do not fit. */
 const mostModules = 2;
 
-export async function showHealReport({ text, hasDuplicates, sources }: HealReport): Promise<void> {
+export async function showHealReport({ lines, hasDuplicates, sources }: HealReport): Promise<void> {
   // A registered name may have the syntax of a link, which could run a command.
-  const message = text.replaceAll('](', '] (');
+  const message = lines.join(' ').replaceAll('](', '] (');
   const modules = sources.slice(0, mostModules).map(({ module, file }) => ({
     title: `Open ${module}`,
     run: () => commands.executeCommand('vscode.open', Uri.file(file)),

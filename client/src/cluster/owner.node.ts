@@ -10,6 +10,16 @@ export interface Boot {
   readonly cause?: string | undefined;
 }
 
+/** What a heal found: see `client/local-cluster/report.exs`. */
+export interface HealReport {
+  /** A line for each name, or for a registry with many. The last says what was compared. */
+  readonly lines: readonly string[];
+  /** Whether any name had several processes. */
+  readonly hasDuplicates: boolean;
+  /** The modules of those processes, where they are the project's own. */
+  readonly sources: readonly { readonly module: string; readonly file: string }[];
+}
+
 export interface Owner {
   /** The value of the node's `NETSPLIT_OWNER`. */
   readonly address: string;
@@ -19,6 +29,8 @@ export interface Owner {
   readonly boot: Promise<Boot>;
   /** Emits each line of the node under its first word, with the other words. Emits `gone` when the VM has exited. */
   readonly reports: EventEmitter<Record<string, string[]>>;
+  /** Emits each structured message of the node under its `type`, with its other fields. */
+  readonly messages: EventEmitter<{ healed: [HealReport] }>;
   /** Sends a command of `client/local-cluster/node.exs`, which also takes them while the application boots. */
   send(command: string): void;
   /** Halts the node. */
@@ -32,6 +44,7 @@ export async function createOwner(): Promise<Owner> {
   await once(server, 'listening');
   const sockets = new Set<Socket>();
   const reports: Owner['reports'] = new EventEmitter();
+  const messages: Owner['messages'] = new EventEmitter();
   let node: Socket | undefined;
   let onStart: (binFolder: string) => void;
   let onBoot: (boot: Boot) => void;
@@ -55,7 +68,10 @@ export async function createOwner(): Promise<Owner> {
           server.close();
           onStart(rest.join(' '));
         } else if (socket !== node) socket.destroy();
-        else if (word === 'cause') cause = rest.join(' ');
+        else if (line.startsWith('{')) {
+          const { type, ...fields } = JSON.parse(line);
+          messages.emit(type, fields);
+        } else if (word === 'cause') cause = rest.join(' ');
         else if (word === 'ready') onBoot({ isReady: true });
         else reports.emit(word, ...rest);
       });
@@ -68,6 +84,7 @@ export async function createOwner(): Promise<Owner> {
     binFolder,
     boot,
     reports,
+    messages,
     send: (command) => void (node?.writable && node.write(`${command}\n`)),
     close() {
       server.close();
