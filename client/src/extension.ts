@@ -49,10 +49,10 @@ import { registerPreview } from './preview/preview';
 import { registerReview } from './review';
 import { offerReview } from './review-offer';
 import { discardCancelledPulls } from './server/cancelled-pulls';
-import { reportClosedTabs } from './server/closed-tabs';
 import { createCrashHandler, showServerError } from './server/crashes';
 import { copyDebugInfo } from './server/debug-info';
 import { showStatus } from './server/status';
+import { reportClosedTabs, reportOpenTabs } from './server/tabs';
 import { createTrace } from './server/trace';
 import { troubleshoot } from './server/troubleshoot';
 import { provideSnippets } from './snippets/snippets';
@@ -135,6 +135,7 @@ export async function activate(
     detectPastedModules(),
     provideSemanticTokens(started, context.extensionUri),
     showStatus(started, linted.event),
+    reportOpenTabs(started),
     provideSnippets(context),
     provideTasks(),
     registerChat(() => refusalOf(labCli) === undefined),

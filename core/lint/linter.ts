@@ -32,6 +32,8 @@ export interface LintResult {
   readonly failures: readonly RuleFailure[];
   /** Rules whose search ended at a fixed depth. They count as finished, and only `--why` names them. */
   readonly depths?: readonly RuleFailure[];
+  /** Set if no rule applied, so the file was not parsed. */
+  readonly isSkipped?: true;
   /** Findings whose question the code settles, so only `--why` shows them. `by` has the reason: `silencedBy` or an `unless` condition. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
 }
@@ -274,7 +276,7 @@ function trackMissingProject(context: Context): { readonly context: Context; mis
 }
 
 /** Whether two ranges overlap or start on the same line. */
-function overlapsOrSharesLine(text: string, a: Range, b: Range): boolean {
+export function overlapsOrSharesLine(text: string, a: Range, b: Range): boolean {
   return overlaps(a, b) || !text.slice(Math.min(a.start, b.start), Math.max(a.start, b.start)).includes('\n');
 }
 

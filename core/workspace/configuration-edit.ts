@@ -1,13 +1,24 @@
 /** Edits of `.netsplit.json` that keep its comments, layout and line ends. */
 import { findNodeAtLocation, type Node, type ParseError, parseTree } from 'jsonc-parser';
-import { indentationAt, lineEnding, type TextEdit } from '../text/positions';
+import { applyEdits, indentationAt, lineEnding, minimalEditBetween, type TextEdit } from '../text/positions';
 import type { ConfigurationChange } from './protocol';
 
 type Path = readonly [string, ...string[]];
 
 /** Returns the edits that apply `change`, or undefined if the JSON is too broken to edit. Pass an empty `text` for a new file. */
 export function configurationEdits(text: string, change: ConfigurationChange): readonly TextEdit[] | undefined {
-  const [path, value] = settingOf(change);
+  if ('baseline' in change) return settingEdits(text, ['baseline'], change.baseline);
+  if ('cluster' in change) return settingEdits(text, ['cluster'], change.cluster);
+  let changed = text;
+  for (const id of change.disable) {
+    const edits = settingEdits(changed, ['rules', id], 'off');
+    if (!edits) return undefined;
+    changed = applyEdits(changed, edits);
+  }
+  return [minimalEditBetween(text, changed)];
+}
+
+function settingEdits(text: string, path: Path, value: unknown): readonly TextEdit[] | undefined {
   if (text === '') return [insertion(0, `${JSON.stringify(nestUnderPath(path, value), null, 2)}\n`)];
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
@@ -17,11 +28,6 @@ export function configurationEdits(text: string, change: ConfigurationChange): r
   const overrides = findNodeAtLocation(root, ['overrides'])?.children ?? [];
   const overriding = overrides.flatMap((override) => findNodeAtLocation(override, [...path]) ?? []);
   return [edit, ...overriding.map((node) => replacement(node, value))].sort((a, b) => a.range.start - b.range.start);
-}
-
-function settingOf(change: ConfigurationChange): readonly [Path, unknown] {
-  if ('disable' in change) return [['rules', change.disable], 'off'];
-  return 'baseline' in change ? [['baseline'], change.baseline] : [['cluster'], change.cluster];
 }
 
 /** The path of the baseline that a configuration names. */

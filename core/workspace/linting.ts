@@ -51,7 +51,7 @@ export interface Linter {
   problemOf(settings: FileSettings, text: string, quickly?: boolean): ReadProblem | undefined;
 }
 
-const emptyResult: LintResult = { findings: [], suppressed: [], failures: [], settled: [] };
+const emptyResult: LintResult = { findings: [], suppressed: [], failures: [], settled: [], isSkipped: true };
 
 /** Applies the configured `cluster` setting to the project, and records a cache dependency on the inputs of its facts. */
 function readProjectAsConfigured(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {

@@ -45,8 +45,8 @@ export interface FixArguments {
  */
 export const configureCommand = 'netsplit.configure';
 
-/** A change to `.netsplit.json`. `disable` is the id of a rule to turn off. */
-export type ConfigurationChange = { readonly disable: string } | { readonly cluster: true } | { readonly baseline: string };
+/** A change to `.netsplit.json`. `disable` has the ids of the rules to turn off. */
+export type ConfigurationChange = { readonly disable: readonly string[] } | { readonly cluster: true } | { readonly baseline: string };
 
 export interface ConfigureArguments {
   /** The file may not exist yet. */
@@ -174,8 +174,21 @@ export interface ProjectStatus {
   readonly files: number;
   readonly errors: number;
   readonly warnings: number;
-  /** The number of files in which a rule failed or did not finish. The log names them. */
-  readonly unfinished: number;
+  readonly unchecked: readonly UncheckedFile[];
+}
+
+/** A file whose findings may be missing: it cannot be read or parsed in full, or a rule did not finish. Lines count from 1. */
+export interface UncheckedFile {
+  readonly uri: string;
+  readonly line: number;
+  readonly cause: string;
+}
+
+/** Notification to the server, with `TabsParams`: the files of all tabs. Each counts as open for its project, even if it is no document. */
+export const tabsChanged = 'netsplit/tabsChanged';
+
+export interface TabsParams {
+  readonly uris: readonly string[];
 }
 
 /** Notification to the server: no tab shows the file `{ uri }`, so it counts as closed until its diagnostics are pulled again. */
@@ -195,6 +208,8 @@ export interface WorkspaceSummary {
   readonly findings: number;
   /** Whether every file was linted, or the run was stopped by the user or the file limit. */
   readonly ended: 'complete' | 'cancelled' | 'maxFiles';
+  /** Absent if there are none. */
+  readonly unchecked?: readonly UncheckedFile[];
 }
 
 /** Request to the server: returns the `ProjectReview` (cluster review) of the project that contains the file `{ uri }`. */

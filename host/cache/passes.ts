@@ -17,7 +17,7 @@ import { cachedReview } from './review';
 export interface CachedPass {
   /** Call `Projects.factsOf` first. Returns undefined if the project is too large, or the pass does not have this text of the file. */
   lint(settings: FileSettings, text: string): LintedFile | undefined;
-  problemOf(settings: FileSettings, text: string): ReadProblem | undefined;
+  problemOf(settings: FileSettings, text: string, quickly?: boolean): ReadProblem | undefined;
   /** Returns the project as the pass sees it. Call `Projects.factsOf` first. */
   factsOf(root: string): ProjectFacts;
   /** The input's projects must come from `factsOf`. */
@@ -59,10 +59,12 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects, s
         const project = projectAt(root);
         return root === undefined || project.frozen?.textOf(root, path) === text ? lintCached(project, settings, text, byId) : undefined;
       },
-      problemOf(settings, text) {
+      problemOf(settings, text, quickly) {
         const { cache, linter } = projectAt(settings.root);
         // The value is wrapped in an array, because a bare undefined would count as a cache miss.
-        return cache.remember({ path: settings.path, text, kind: 'syntax', key: '' }, () => [linter.problemOf(settings, text)])[0];
+        return cache.remember({ path: settings.path, text, kind: quickly ? 'delimiters' : 'syntax', key: '' }, () => [
+          linter.problemOf(settings, text, quickly),
+        ])[0];
       },
       factsOf: (root) => (projectAt(root).frozen as FrozenProject).facts,
       review(input) {

@@ -51,7 +51,9 @@ import {
   racesInFile,
   releaseSetupRequest,
   reviewOfProject,
+  type TabsParams,
   tabClosed,
+  tabsChanged,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
 import { doubtsAt, outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
@@ -181,6 +183,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     diagnose,
     lintInPass,
     toDiagnostics,
+    linting,
     log,
     startPass,
     settingsOf,
@@ -276,6 +279,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
   connection.onNotification(tabClosed, ({ uri }: FileParams) => diagnostics.tabClosed(uri));
+  connection.onNotification(tabsChanged, ({ uris }: TabsParams) => {
+    workspaceFiles.setTabs(uris);
+    logRejection(connection, 'Following the tabs', diagnostics.workspace.followRoots());
+  });
   connection.onRequest(fileContextRequest, ({ uri }: FileParams) => fileContextAt(uri, workspace, linting));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));

@@ -1,6 +1,6 @@
 /** Tests that severities come from `.netsplit.json`, else from the editor's settings, and update when either changes. */
 import assert from 'node:assert/strict';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { DiagnosticSeverity, FileChangeType } from 'vscode-languageserver/node';
@@ -161,3 +161,21 @@ for (const capabilities of [pullCapabilities, pushCapabilities]) {
     assert.equal(await count(), 0);
   });
 }
+
+test('disabling a rule for the project also disables, and names, the rule that would take its place', async (t) => {
+  const folder = temporaryFolder(t);
+  cpSync('examples/inventory', folder, { recursive: true });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
+  async function disableFirstIn(file: string, text = readFileSync(path.join(folder, file), 'utf8')) {
+    const uri = uriOf(folder, file);
+    await editor.open(uri, text);
+    const [{ range } = assert.fail()] = await editor.diagnostics(uri);
+    return { uri, action: (await editor.codeActions(uri, range)).at(-1) ?? assert.fail() };
+  }
+  const inCache = 'defmodule Hits do\n  def add(key), do: Cachex.put(:hits, key, Cachex.get!(:hits, key) + 1)\nend\n';
+  assert.equal((await disableFirstIn('lib/hits.ex', inCache)).action.title, 'Disable kv-get-then-put for this project');
+  const { uri, action } = await disableFirstIn('lib/inventory/stock.ex');
+  assert.equal(action.title, 'Disable kv-get-then-put and mnesia-dirty-read-modify-write for this project');
+  await editor.apply(action);
+  assert.deepEqual(await editor.diagnostics(uri), []);
+});

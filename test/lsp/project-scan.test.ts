@@ -1,14 +1,15 @@
 /** By default, the list of problems has the errors and warnings of every project in which a file was opened. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { FileChangeType, WorkDoneProgressCreateRequest, WorkspaceDiagnosticRequest } from 'vscode-languageserver/node';
 import { URI } from 'vscode-uri';
 import { rules } from '../../core/rules/index';
-import { type FileStatus, fileStatus, lintWorkspace, tabClosed } from '../../core/workspace/protocol';
+import { type FileStatus, fileStatus, lintWorkspace, tabClosed, tabsChanged, type WorkspaceSummary } from '../../core/workspace/protocol';
 import { mix, netsplit, write } from '../cli/netsplit';
+import { files as crossFile, names as viaHelper } from '../support/cross-file';
 import { watchRules } from '../support/watch-rules';
 import { type EditorOptions, pullCapabilities, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
@@ -73,7 +74,7 @@ test('the list equals the errors and warnings of `check`, also with a baseline, 
   assert.deepEqual(window.rows(), all);
   assert.ok(window.listed().includes('Dockerfile') && window.listed().includes('config/config.exs'));
   const { files, errors, warnings, ...status } = (await window.status('mix.exs')) ?? assert.fail();
-  assert.deepEqual([status, errors + warnings], [{ state: 'checked', unfinished: 0 }, all.length]);
+  assert.deepEqual([status, errors + warnings], [{ state: 'checked', unchecked: [] }, all.length]);
   assert.ok(errors > 0 && warnings > errors && files > window.listed().length);
 
   await netsplit(['check', 'config', '--write-baseline', 'known.json'], { cwd: folder });
@@ -143,6 +144,59 @@ test('a tab that is closed without saving leaves no row of the discarded text', 
   await editor.connection.sendNotification(tabClosed, { uri });
   await problems.pull();
   assert.deepEqual(listed(), ['lib/vote.ex']);
+});
+
+test('any tab in a project lists it, without an open document and in any language', async (t) => {
+  for (const [file, workspaceDiagnostics] of [
+    ['lib/plain.ex', 'project'],
+    ['lib/page.html.heex', 'project'],
+    ['guide.livemd', 'project'],
+    ['README.md', 'open'],
+  ] as const) {
+    const folder = folderWith(t, {
+      'shop/mix.exs': mix,
+      'shop/lib/vote.ex': election,
+      'other/mix.exs': mix,
+      'other/lib/vote.ex': election,
+    });
+    const { editor, problems, listed } = await windowOn(t, folder, { settings: { workspaceDiagnostics } });
+    const showTabs = (...files: string[]) =>
+      editor.connection.sendNotification(tabsChanged, { uris: files.map((each) => uriOf(folder, each)) });
+    await showTabs('README.md');
+    assert.deepEqual(await problems.pull(), []);
+    await Promise.all([problems.pull(), showTabs('README.md', `shop/${file}`)]);
+    assert.deepEqual(listed(), ['shop/lib/vote.ex'], file);
+  }
+});
+
+test('reverting a helper brings back the row of a closed caller, which a scan of its unsaved text had removed', async (t) => {
+  const folder = folderWith(t, { ...crossFile, '.netsplit.json': '{ "rules": { "global-name-already-started": "error" } }' });
+  const { editor, problems, listed, open } = await scanned(t, folder, 'lib/shop/names.ex');
+  const helper = uriOf(folder, 'lib/shop/names.ex');
+  const before = listed();
+  await open('mix.exs');
+  await editor.change(helper, viaHelper.replace(/\{:via.*/, 'name'));
+  await Promise.all([problems.pull(), editor.save(uriOf(folder, 'mix.exs'))]);
+  assert.deepEqual([before, listed()], [['config/prod.exs', 'lib/shop/leader.ex'], ['config/prod.exs']]);
+  await Promise.all([problems.pull(), editor.change(helper, viaHelper)]);
+  assert.deepEqual(listed(), before);
+});
+
+test('the status and Check All Files list the closed files that were not fully checked, unless they are excluded', async (t) => {
+  const folder = folderWith(t, {
+    ...shop,
+    '.netsplit.json': '{ "exclude": ["lib/old/**"] }',
+    'lib/broken.ex': 'defmodule Shop.Broken do\n  def total, do: 1 + * 2\nend\n',
+    'lib/large.ex': `#${' '.repeat(2 ** 21)}\n`,
+    'lib/old/broken.ex': 'defmodule Shop.Old do\n',
+  });
+  for (const file of ['lib/latin.ex', 'lib/old/latin.ex']) writeFileSync(path.join(folder, file), `# café\n${election}`, 'latin1');
+  const { editor, problems, status } = await scanned(t, folder);
+  const { unchecked } = (await status('mix.exs')) ?? assert.fail();
+  assert.deepEqual(unchecked.map(({ uri, line }) => `${path.basename(uri)}:${line}`).sort(), ['broken.ex:2', 'large.ex:1', 'latin.ex:1']);
+  assert.equal(new Set(unchecked.map(({ cause }) => cause)).size, 3);
+  const [summary] = await Promise.all([editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}), problems.pull()]);
+  assert.deepEqual(summary.unchecked, unchecked);
 });
 
 test('dependencies and build output start no scan, and a pull waits until a project is opened', async (t) => {
@@ -240,7 +294,10 @@ test('the status says when maxFiles or a failed rule cut the scan short', async 
   assert.equal((await (await scanned(t, folder, 'mix.exs', { settings: { maxFiles: 2 } })).status('mix.exs'))?.state, 'maxFiles');
   t.mock.method(rules.find(({ id }) => id === quorum) ?? assert.fail(), 'check', () => assert.fail('a bug in the rule'));
   const { editor, status } = await scanned(t, folder);
-  assert.equal((await status('mix.exs'))?.unfinished, 2);
+  assert.deepEqual(
+    (await status('mix.exs'))?.unchecked.map(({ cause }) => cause),
+    Array(2).fill(`the rule \`${quorum}\` did not finish`),
+  );
   await editor.logged(/failed on .*vote\.ex.*a bug in the rule/);
 });
 

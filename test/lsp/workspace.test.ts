@@ -98,7 +98,7 @@ test('closed files are checked again on save and not while typing, those with fi
   assert.match(after.items.map(({ uri }) => uri).join(), /updates\.ex.*prices\.ex/);
 });
 
-test('workspace reports are streamed to a client that accepts partial results', async (t) => {
+test('workspace reports are streamed to a client that accepts partial results, and its response is then empty', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 50; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
@@ -108,7 +108,7 @@ test('workspace reports are streamed to a client that accepts partial results', 
     previousResultIds: [],
     partialResultToken: 'parts',
   });
-  assert.deepEqual([...parts, last.items.length], [20, 20, 15]);
+  assert.deepEqual([...parts, last.items.length], [20, 20, 15, 0]);
 });
 
 test('the open scope covers only projects with an open file, and maxFiles limits the pull', async (t) => {

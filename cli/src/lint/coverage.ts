@@ -1,18 +1,16 @@
 /** Checks files for syntax problems, and counts those that were not fully checked. */
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ReadProblem } from '../../../core/text/problem';
+import { createParseBudget } from '../../../core/workspace/parse-budget';
 import type { ProblemNote, SyntaxCoverage } from '../output/report';
 import type { FileLinter } from './file-linter';
 import type { Target } from './find-targets';
-
-/** The number of characters per run to parse solely for syntax errors. Parsing everything would make a large project much slower. */
-const parseBudget = 200_000;
 
 export function createSyntaxCoverageTracker(linter: FileLinter) {
   const coverage = { incomplete: 0, templates: 0, nothingToCheck: 0 };
   const notes: ProblemNote[] = [];
   const seen = new Set<string>();
-  let budget = parseBudget;
+  const canParse = createParseBudget();
   return {
     coverage: coverage as SyntaxCoverage,
     notes,
@@ -24,8 +22,7 @@ export function createSyntaxCoverageTracker(linter: FileLinter) {
       if (seen.has(file)) return;
       seen.add(file);
       const isExtra = !isParsed && !named && settings.subject === 'elixir';
-      const isScanned = isExtra && text.length > budget;
-      if (isExtra && !isScanned) budget -= text.length;
+      const isScanned = isExtra && !canParse(text);
       const problem = linter.problemOf({ settings, text }, isScanned);
       if (problem?.kind === 'template') coverage.templates++;
       else if (problem) {

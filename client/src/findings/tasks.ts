@@ -1,4 +1,4 @@
-/** Provides VS Code tasks that run `netsplit check`. The `$netsplit` problem matcher parses their output. */
+/** Provides VS Code tasks that run `netsplit check`. The `$netsplit` problem matcher can parse their output. */
 import {
   type Disposable,
   ShellExecution,
@@ -40,7 +40,9 @@ function taskOf(definition: Definition, scope: WorkspaceFolder | TaskScope.Works
   const [command = 'netsplit', ...before] = executable;
   const words = [...before, 'check', '--format', 'concise', '--no-progress', ...more, ...paths];
   const execution = new ShellExecution(command, words, { env: { NO_COLOR: '1' } });
-  const task = new Task(definition, scope, `check ${paths.join(' ')}`, 'netsplit', execution, '$netsplit');
+  // The matcher would repeat the server's rows for closed files, and keep them after a fix.
+  const matchers = workspace.getConfiguration('netsplit').get('workspaceDiagnostics') === 'off' ? ['$netsplit'] : [];
+  const task = new Task(definition, scope, `check ${paths.join(' ')}`, 'netsplit', execution, matchers);
   task.group = TaskGroup.Test;
   return task;
 }

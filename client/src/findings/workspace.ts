@@ -1,7 +1,9 @@
 /** The command that lints every file of the workspace. */
 import { commands, ProgressLocation, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
+import { countWithNoun } from '../../../core/text/words';
 import { lintWorkspace as request, type WorkspaceSummary } from '../../../core/workspace/protocol';
+import { listUncheckedFiles } from '../server/unchecked-files';
 import { sendWithProgress } from '../ui/request-progress';
 
 const partialReasons = {
@@ -19,10 +21,14 @@ export async function lintWorkspace(client: BaseLanguageClient): Promise<Workspa
   const summary = await window.withProgress(options, (progress, token) =>
     sendWithProgress<WorkspaceSummary>(client, request, {}, progress, token),
   );
-  const { files, findings, ended } = summary;
+  const { files, findings, ended, unchecked } = summary;
   if (findings > 0) await commands.executeCommand('workbench.action.problems.focus');
   const found = `${findings} ${findings === 1 ? 'finding' : 'findings'} in ${files} ${files === 1 ? 'file' : 'files'}`;
-  if (ended === 'complete') window.setStatusBarMessage(`$(check) Netsplit: ${found}`, 10_000);
-  else void window.showWarningMessage(`Not all files were checked: ${partialReasons[ended]}. So far: ${found}.`);
+  if (ended !== 'complete') void window.showWarningMessage(`Not all files were checked: ${partialReasons[ended]}. So far: ${found}.`);
+  else if (!unchecked) window.setStatusBarMessage(`$(check) Netsplit: ${found}`, 10_000);
+  else
+    void window
+      .showWarningMessage(`${found}. ${countWithNoun(unchecked.length, 'file')} could not be fully checked.`, 'List Files')
+      .then((choice) => choice && listUncheckedFiles(unchecked));
   return summary;
 }

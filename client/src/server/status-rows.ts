@@ -27,6 +27,9 @@ export const slowLintMs = 1000;
 /** Shown during linting, in place of counts that may be stale. */
 export const checkingRow: StatusRow = { text: 'Netsplit is checking this file', busy: true };
 
+/** Takes a list of `UncheckedFile`. */
+export const listUncheckedCommand = '_netsplit.listUnchecked';
+
 const problemsCommand = { title: 'Problems', command: 'workbench.actions.view.problems' };
 
 /** Shows the server's state, or else the finding counts for this file and for all others. */
@@ -58,14 +61,14 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
 /** Shows how far the file's project has been checked. Returns undefined unless `netsplit.workspaceDiagnostics` is `project`. */
 export function projectRow({ project, projectTooLarge }: FileStatus): StatusRow | undefined {
   if (!project) return undefined;
-  const { state, files, errors, warnings, unfinished } = project;
+  const { state, files, errors, warnings, unchecked } = project;
   if (state === 'checking') return { text: 'Netsplit is checking the project' };
   const partial = { text: 'Netsplit: project not fully checked', severity: 'warning' } as const;
   if (state === 'maxFiles' || projectTooLarge)
     return { ...partial, detail: 'more files than netsplit.maxFiles', command: settingCommand('netsplit.maxFiles') };
-  if (unfinished > 0) {
-    const command = { title: 'Show Log', command: 'netsplit.showLog' };
-    return { ...partial, detail: `a rule did not finish in ${countWithNoun(unfinished, 'file')}`, command };
+  if (unchecked.length > 0) {
+    const command = { title: 'List Files', command: listUncheckedCommand, arguments: [unchecked] };
+    return { ...partial, detail: `findings may be missing in ${unchecked.length} of ${countWithNoun(files, 'file')}`, command };
   }
   const detail = `${countWithNoun(errors, 'error')}, ${countWithNoun(warnings, 'warning')} in ${countWithNoun(files, 'file')}`;
   return { text: 'Netsplit: project checked', detail, command: problemsCommand };

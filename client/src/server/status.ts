@@ -20,11 +20,13 @@ import {
   configurationRow,
   findingsRow,
   incompleteOrSlowRow,
+  listUncheckedCommand,
   projectRow,
   type ServerState,
   type SeverityCounts,
   type StatusRow,
 } from './status-rows';
+import { listUncheckedFiles } from './unchecked-files';
 
 const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 
@@ -105,6 +107,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     window.onDidChangeActiveTextEditor(refresh),
     languages.onDidChangeDiagnostics(refresh),
     linted(refresh),
+    commands.registerCommand(listUncheckedCommand, listUncheckedFiles),
     commands.registerCommand('netsplit.openConfig', (uri: string) => window.showTextDocument(Uri.parse(uri))),
   );
 }

@@ -45,10 +45,10 @@ export interface DiagnosticsOptions extends WorkspaceOptions, Pick<DocumentHandl
 }
 
 export function createDiagnosticsService(options: DiagnosticsOptions): DiagnosticsService {
-  const { connection, support, documents, diagnose, settingsOf } = options;
+  const { connection, support, documents, files, diagnose, settingsOf } = options;
   const reports = createReportCache();
   const workspace = createWorkspaceDiagnostics(options);
-  /** The version of each document when it was last opened or saved. */
+  /** The version of each document when it was last opened, saved or reverted. */
   const clean = new Map<string, number>();
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
   let refreshing: ReturnType<typeof setTimeout> | undefined;
@@ -142,9 +142,22 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
 
   /** Relints the open documents after an edit. Closed files wait for the save, because linting them takes seconds in a large project. */
   async function relintAfterEdit(document: TextDocument): Promise<void> {
+    if (isDirty(document) && (await files.isAsStored(document))) return reverted(document);
     if ((await settingsOf(document.uri)).run === 'onSave') return;
     if (quickLinted.has(document)) lintOpenDocuments();
     else if (documents.keys().length > 1) lintOpenDocuments(document);
+  }
+
+  /** A revert or an undo counts as a save, because a scan may have seen the unsaved text. LSP reports it as an ordinary edit. */
+  function reverted(document: TextDocument): void {
+    clean.set(document.uri, document.version);
+    refresh();
+  }
+
+  function refresh(): void {
+    isWorkspaceStale = true;
+    workspace.pause(scanPauseMs);
+    scheduleRefresh();
   }
 
   /** Debounced, because many files change at once when a branch is checked out. */
@@ -194,6 +207,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
       reports.forget(uri);
       reportAsClosed(uri, document);
       clean.delete(uri);
+      edited.delete(document);
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);
@@ -203,11 +217,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
       workspace.setTab(uri, false);
       reportAsClosed(uri, documents.get(uri));
     },
-    refresh() {
-      isWorkspaceStale = true;
-      workspace.pause(scanPauseMs);
-      scheduleRefresh();
-    },
+    refresh,
     refreshOpen: scheduleRefresh,
     stop() {
       clearTimeout(typing);

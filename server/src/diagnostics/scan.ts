@@ -1,19 +1,21 @@
 /** One pass over the files of the workspace: lints each, and decides what it shows while it is open and while it is closed. */
 import { type CancellationToken, type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver';
 import { URI } from 'vscode-uri';
-import { textOf } from '../../../core/workspace/files';
 import { pathWithin } from '../../../core/workspace/places';
-import type { ProjectStatus } from '../../../core/workspace/protocol';
+import type { ProjectStatus, UncheckedFile } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
 import type { ShownFile } from '../document/hide-baseline';
+import type { LintService } from '../document/linting';
 import type { DocumentHandlers } from '../document/requests';
 import type { OverlayFileSystem } from '../files/open-files';
 import { errorStackOrMessage } from '../protocol/logged-failures';
 import { normalizedPathOf } from '../protocol/uris';
 import { hasSharedFault, mergeSharedFaults } from './shared-faults';
+import { createGapFinder } from './unchecked';
 
 export interface ScanOptions extends Pick<DocumentHandlers, 'lintInPass' | 'toDiagnostics'> {
   readonly files: OverlayFileSystem;
+  readonly linting: LintService;
   log(message: string): void;
 }
 
@@ -36,15 +38,29 @@ export interface ScannedFile {
   readonly version: number | null;
   readonly whileOpen: readonly Diagnostic[];
   readonly whileClosed: readonly Diagnostic[];
-  /** Whether a rule failed or did not finish, so that findings may be missing. */
-  readonly isUnfinished: boolean;
+  /** Set if findings may be missing. */
+  readonly unchecked: UncheckedFile | undefined;
 }
 
 const isErrorOrWarning = ({ severity }: Diagnostic): boolean =>
   severity === DiagnosticSeverity.Error || severity === DiagnosticSeverity.Warning;
 
 export async function* scanFiles(uris: Iterable<string>, scan: ScanControl, options: ScanOptions): AsyncGenerator<ScannedFile> {
-  const { files, lintInPass, toDiagnostics, log } = options;
+  const { files, lintInPass, toDiagnostics, linting, log } = options;
+  const findGap = createGapFinder(linting, scan.pass);
+
+  async function check(uri: string, file: string): Promise<{ readonly linted?: ShownFile | undefined } & Pick<ScannedFile, 'unchecked'>> {
+    try {
+      const source = await files.read(file);
+      const linted = source.kind === 'text' ? await lintInPass(uri, source.text, scan.pass) : undefined;
+      return { linted, unchecked: await findGap(uri, source, linted?.result) };
+    } catch (error) {
+      // A failed pull is repeated at once, so one bad file must not fail the scan.
+      log(`${uri} could not be linted: ${errorStackOrMessage(error)}`);
+      return { unchecked: { uri, line: 1, cause: 'an internal error; see the log' } };
+    }
+  }
+
   /** The files with a shared fault wait until all are known. */
   const sharing = new Map<ShownFile, ScannedFile>();
   for (const found of uris) {
@@ -52,20 +68,13 @@ export async function* scanFiles(uris: Iterable<string>, scan: ScanControl, opti
     if (scan.token.isCancellationRequested) return;
     const file = normalizedPathOf(URI.parse(found));
     const { uri = found, version = null } = files.document(file) ?? {};
-    const text = await textOf(files, file);
-    let hasFailed = false;
-    // A failed pull is repeated at once, so one bad file must not fail the scan.
-    const linting = (text === undefined ? Promise.resolve(undefined) : lintInPass(uri, text, scan.pass)).catch((error: unknown) => {
-      log(`${uri} could not be linted: ${errorStackOrMessage(error)}`);
-      hasFailed = true;
-      return undefined;
-    });
     // The first load of a large project is slow, so stop waiting for it on cancellation.
-    const linted = await Promise.race([linting, scan.cancelled]);
-    if (scan.token.isCancellationRequested) return;
+    const checked = await Promise.race([check(uri, file), scan.cancelled]);
+    if (!checked || scan.token.isCancellationRequested) return;
+    const { linted, unchecked } = checked;
     const whileOpen = linted ? toDiagnostics(uri, linted) : [];
     const whileClosed = scan.isBrief ? whileOpen.filter(isErrorOrWarning) : whileOpen;
-    const scanned = { file, uri, version, whileOpen, whileClosed, isUnfinished: hasFailed || !!linted?.result.failures.length };
+    const scanned = { file, uri, version, whileOpen, whileClosed, unchecked };
     if (scan.isBrief && linted && hasSharedFault(linted)) sharing.set(linted, scanned);
     else yield scanned;
   }
@@ -79,5 +88,5 @@ export function statusBelow(root: string, all: readonly ScannedFile[], state: Pr
   const own = all.filter(({ file }) => pathWithin(root, file) !== undefined);
   const listed = own.flatMap(({ whileClosed }) => whileClosed);
   const errors = listed.filter(({ severity }) => severity === DiagnosticSeverity.Error).length;
-  return { state, files: own.length, errors, warnings: listed.length - errors, unfinished: own.filter((file) => file.isUnfinished).length };
+  return { state, files: own.length, errors, warnings: listed.length - errors, unchecked: own.flatMap(({ unchecked }) => unchecked ?? []) };
 }

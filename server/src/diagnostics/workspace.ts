@@ -240,10 +240,11 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
     scanned = Math.max(scanned, started);
     if (scan.ended === 'cancelled') givenUp = scanned;
     const { files, findings, ended } = scan;
+    const unchecked = [...results.values()].flatMap((result) => result.unchecked ?? []);
     for (const question of asked) {
       if (question.since > started) continue;
       asked.delete(question);
-      question.answer({ files, findings, ended });
+      question.answer({ files, findings, ended, ...(unchecked.length > 0 && { unchecked }) });
     }
   }
 
@@ -292,10 +293,15 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
       if (isWanted()) await untilIdle(token);
       if (!isWanted()) return { items: [] };
       const items: WorkspaceDocumentDiagnosticReport[] = [];
+      let isInParts = false;
       await scanWorkspace(previous, token, (report) => {
         items.push(report);
-        if (progress && items.length >= reportBatchSize) progress.report({ items: items.splice(0) });
+        if (!progress || items.length < reportBatchSize) return;
+        isInParts = true;
+        progress.report({ items: items.splice(0) });
       });
+      // After a partial result, LSP requires an empty response.
+      if (isInParts && items.length > 0) progress?.report({ items: items.splice(0) });
       return { items };
     },
     files: () => [...results.keys()],

@@ -1,9 +1,12 @@
 /** The actions that write to `.netsplit.json`. */
 import type { LintFinding } from '../../../core/lint/linter';
+import { joinWithAnd } from '../../../core/text/words';
 import { configurationEdits } from '../../../core/workspace/configuration-edit';
 import { configurationName } from '../../../core/workspace/configurations';
+import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import { type ConfigurationChange, configureCommand } from '../../../core/workspace/protocol';
+import { rulesBehind } from '../../../core/workspace/same-defect';
 import type { FileSettings } from '../../../core/workspace/workspace';
 import type { ClientSupport } from '../protocol/client-capabilities';
 import { uriOf } from '../protocol/uris';
@@ -22,10 +25,11 @@ export function declareCluster(findings: readonly LintFinding[], settings: FileS
   return { title, kind: 'fix', findings: lowered, ...effect };
 }
 
-export function disableForProject(findings: readonly LintFinding[], settings: FileSettings, support: ClientSupport): readonly Action[] {
-  return [...new Map(findings.map((finding) => [finding.rule.id, finding]))].flatMap(([id, finding]): readonly Action[] => {
-    const effect = commandOrEditFor({ disable: id }, settings, support);
-    return effect ? [{ title: `Disable ${id} for this project`, kind: 'fix', findings: [finding], ...effect }] : [];
+export function disableForProject(findings: readonly LintFinding[], linted: LintedFile, support: ClientSupport): readonly Action[] {
+  return [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()].flatMap((finding): readonly Action[] => {
+    const ids = rulesBehind(finding, linted);
+    const effect = commandOrEditFor({ disable: ids }, linted.settings, support);
+    return effect ? [{ title: `Disable ${joinWithAnd(ids)} for this project`, kind: 'fix', findings: [finding], ...effect }] : [];
   });
 }
 

@@ -47,9 +47,9 @@ export interface LintService {
   documentSettingsOf(uri: string): Promise<DocumentSettings>;
   /**
    * Returns the syntax error or exceeded limit, if any, that prevents a full check of the text. Undefined for a text too large to lint at
-   * all.
+   * all. `quickly` is as in `Linter`.
    */
-  problemOf(settings: FileSettings, text: string, pass?: CachedPass): FileStatus['problem'];
+  problemOf(settings: FileSettings, text: string, pass?: CachedPass, quickly?: boolean): FileStatus['problem'];
 }
 
 /** How long an interactive lint waits for the project to load before it lints the file alone. */
@@ -122,8 +122,8 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
     };
   };
 
-  const problemOf: LintService['problemOf'] = (settings, text, pass) => {
-    const problem = isTooLarge(text, settings.path) ? undefined : (pass ?? linter).problemOf(settings, text);
+  const problemOf: LintService['problemOf'] = (settings, text, pass, quickly) => {
+    const problem = isTooLarge(text, settings.path) ? undefined : (pass ?? linter).problemOf(settings, text, quickly);
     return (
       problem && {
         ...positionAt(lineStarts(text), problem.at),

@@ -229,7 +229,7 @@ export function createDocumentHandlers({
       const declaration = declareCluster(toFix, linted.settings, support);
       const actions = [
         ...quickActions(linted, lintText, toFix, { commands, preparedSuggestions: await suggestionsFor(toFix, linted), declaration }),
-        ...disableForProject(toFix, linted.settings, support),
+        ...disableForProject(toFix, linted, support),
         ...(fixAll ? [fixAll] : []),
       ];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {

@@ -3,13 +3,15 @@ import type { Connection, TextDocuments } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
-import { type FileSystem, maxFileSize } from '../../../core/workspace/files';
+import { type FileSystem, maxFileSize, textOf } from '../../../core/workspace/files';
 import { normalizedPathOf } from '../protocol/uris';
 import { clientFiles, noFiles } from './client-files';
 
 export interface OverlayFileSystem extends FileSystem {
   /** Looks up an open document by normalised path, because editors encode the same URI in different ways. */
   document(place: string): TextDocument | undefined;
+  /** Whether a document has the text of its stored file. Editors change mixed line ends. */
+  isAsStored(document: TextDocument): Promise<boolean>;
   /** Lets other messages be handled, as file access does. For long work that reads no files. */
   yieldIfDue(): Promise<void>;
 }
@@ -47,6 +49,11 @@ export function createOverlayFileSystem({ connection, documents, disk, hasClient
 
   return {
     document,
+    async isAsStored(document) {
+      const file = normalizedPathOf(URI.parse(document.uri));
+      const stored = await textOf(hostOf(file), file);
+      return stored?.replace(/\r\n?/g, '\n') === document.getText().replace(/\r\n?/g, '\n');
+    },
     yieldIfDue,
     ignoresCase: disk?.ignoresCase ?? false,
     async list(directory) {

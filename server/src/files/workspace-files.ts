@@ -22,6 +22,8 @@ export interface WorkspaceFiles {
   scope(): Promise<Settings['workspaceDiagnostics']>;
   /** Sets the scope to `all` for the rest of the session, overriding the settings. */
   askForAll(): void;
+  /** Sets the files that the editor's tabs show. A restored tab, or one in another language, has no open document. */
+  setTabs(uris: readonly string[]): void;
   /** The folders in `scope()`: all open folders, the projects in which a file is or was open, or none. */
   roots(): Promise<readonly string[]>;
   /** Finds the distinct Elixir files and deployment manifests below these folders, up to `netsplit.maxFiles`. */
@@ -43,7 +45,8 @@ const isVirtual = (place: string): boolean => place.includes('://');
 export function createWorkspaceFiles(options: Options): WorkspaceFiles {
   const { documents, workspace, settings, documentSettingsOf, hasDisk, folders, log } = options;
   let everything = false;
-  /** The URIs of documents that have been open. A project stays listed after its last tab has closed. */
+  let tabs: ReadonlySet<string> = new Set();
+  /** The URIs of files that have been open. A project stays listed after its last tab has closed. */
   const visited = new Set<string>();
   documents.onDidOpen(({ document }) => visited.add(document.uri));
 
@@ -53,6 +56,8 @@ export function createWorkspaceFiles(options: Options): WorkspaceFiles {
   };
   const scope = async () => (everything ? 'all' : scopeFor(await settings.of()));
 
+  const rootOf = (file: string): Promise<string | undefined> => workspace.projects.rootOf(folderOf(file) ?? file);
+
   /** Runs whenever a document opens or closes, so it forgets the documents that add nothing. */
   async function visitedRoots(): Promise<readonly string[]> {
     const roots: string[] = [];
@@ -61,13 +66,14 @@ export function createWorkspaceFiles(options: Options): WorkspaceFiles {
       const file = normalizedPathOf(URI.parse(uri));
       const folder = innermostFolderOf(folders(), file);
       // Nothing watches a project outside the open folders, so it is listed only while its file is open.
-      const counts = !isVirtual(file) && (folder !== undefined || (documents.get(uri) && !isFetchedOrBuilt(file)));
+      const counts = !isVirtual(file) && (folder !== undefined || ((tabs.has(uri) || documents.get(uri)) && !isFetchedOrBuilt(file)));
       const standing = counts ? await documentSettingsOf(uri) : undefined;
+      const root = standing && standing.notLinted !== 'foreign' ? await rootOf(file) : undefined;
       if (!standing || standing.notLinted === 'foreign') visited.delete(uri);
-      else if (standing.settings.root !== undefined) {
-        const key = JSON.stringify([folder ?? uri, standing.settings.root]);
+      else if (root !== undefined) {
+        const key = JSON.stringify([folder ?? uri, root]);
         if (covered.has(key)) visited.delete(uri);
-        else if (standing.notLinted !== 'off') roots.push(standing.settings.root);
+        else if (standing.notLinted !== 'off') roots.push(root);
         covered.add(key);
       }
     }
@@ -93,13 +99,16 @@ export function createWorkspaceFiles(options: Options): WorkspaceFiles {
     askForAll() {
       everything = true;
     },
+    setTabs(uris) {
+      for (const uri of uris) if (!tabs.has(uri)) visited.add(uri);
+      tabs = new Set(uris);
+    },
     findBelow,
     async roots() {
       const wanted = await scope();
       const roots = new Set(wanted === 'all' ? folders() : []);
-      for (const document of wanted === 'open' ? documents.all() : []) {
-        const file = normalizedPathOf(URI.parse(document.uri));
-        const root = await workspace.projects.rootOf(folderOf(file) ?? file);
+      for (const uri of wanted === 'open' ? [...documents.keys(), ...tabs] : []) {
+        const root = await rootOf(normalizedPathOf(URI.parse(uri)));
         if (root !== undefined) roots.add(root);
       }
       for (const root of wanted === 'project' ? await visitedRoots() : []) roots.add(root);

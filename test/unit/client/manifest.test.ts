@@ -65,7 +65,7 @@ test('the icon is a small PNG of 256 by 256 pixels', () => {
 test('the extension activates only for a Mix project, for Elixir, notebook, race or drill files and its own webviews, and supports untrusted and virtual workspaces', () => {
   assert.ok(
     manifest.activationEvents.every((event) =>
-      /^(onLanguage:elixir|workspaceContains:mix\.exs|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
+      /^(onLanguage:elixir|workspaceContains:mix\.exs|workspaceContains:\*\*\/(mix\.exs|\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
         event,
       ),
     ),

@@ -55,7 +55,7 @@ test('the limit status row appears only for a slow file, an oversized project or
 });
 
 test('the project row has the count only after a whole scan, and otherwise says what cut it short', () => {
-  const project = { state: 'checked', files: 40, errors: 1, warnings: 21, unfinished: 0 } as const;
+  const project = { state: 'checked', files: 40, errors: 1, warnings: 21, unchecked: [] } as const;
   const texts = (status: Parameters<typeof projectRow>[0]) => [projectRow(status)?.text, projectRow(status)?.detail];
   const partial = 'Netsplit: project not fully checked';
   assert.equal(projectRow({}), undefined);
@@ -63,5 +63,7 @@ test('the project row has the count only after a whole scan, and otherwise says 
   assert.deepEqual(texts({ project: { ...project, state: 'checking' } }), ['Netsplit is checking the project', undefined]);
   assert.deepEqual(texts({ project: { ...project, state: 'maxFiles' } }), [partial, 'more files than netsplit.maxFiles']);
   assert.deepEqual(texts({ project, projectTooLarge: true }), [partial, 'more files than netsplit.maxFiles']);
-  assert.deepEqual(texts({ project: { ...project, unfinished: 2 } }), [partial, 'a rule did not finish in 2 files']);
+  const unchecked = [{ uri: 'file:///shop/lib/cart.ex', line: 3, cause: 'too large' }];
+  assert.deepEqual(texts({ project: { ...project, unchecked } }), [partial, 'findings may be missing in 1 of 40 files']);
+  assert.deepEqual(projectRow({ project: { ...project, unchecked } })?.command?.arguments, [unchecked]);
 });

@@ -21,9 +21,16 @@ test('turning a rule off keeps the comments and the layout of a configuration', 
       '{"overrides":[{"rules":{"a":"off","b":"info"}}],"rules":{"a":/* Why. */"off"}}',
     ],
   ] as const)
-    assert.equal(applyEdits(before, configurationEdits(before, { disable: 'a' }) ?? []), after);
+    assert.equal(applyEdits(before, configurationEdits(before, { disable: ['a'] }) ?? []), after);
 });
 
 test('a broken configuration is not edited', () => {
-  for (const text of ['{ "rules": {', '[]', '{ "rules": [] }']) assert.equal(configurationEdits(text, { disable: 'a' }), undefined);
+  for (const text of ['{ "rules": {', '[]', '{ "rules": [] }']) assert.equal(configurationEdits(text, { disable: ['a'] }), undefined);
+});
+
+test('several rules are disabled in one edit, also in a new file', () => {
+  for (const text of ['', '{}', '{ "rules": { "b": "error" } }'])
+    assert.deepEqual(JSON.parse(applyEdits(text, configurationEdits(text, { disable: ['a', 'b'] }) ?? [])), {
+      rules: { a: 'off', b: 'off' },
+    });
 });

@@ -1,0 +1,28 @@
+/** Finds out why a scan could not check a file in full, as `netsplit check` does. */
+import { causeOfFailure, type LintResult } from '../../../core/lint/linter';
+import type { ReadResult } from '../../../core/workspace/files';
+import { createParseBudget } from '../../../core/workspace/parse-budget';
+import type { UncheckedFile } from '../../../core/workspace/protocol';
+import type { CachedPass } from '../../../host/cache/passes';
+import type { LintService } from '../document/linting';
+import { isTooLarge } from '../files/open-files';
+
+/** Returns undefined for a file that was fully checked, or is not meant to be. */
+export type FindGap = (uri: string, source: ReadResult, result: LintResult | undefined) => Promise<UncheckedFile | undefined>;
+
+/** Create one for each scan. */
+export function createGapFinder(linting: LintService, pass: CachedPass | undefined): FindGap {
+  const canParse = createParseBudget();
+  return async (uri, source, result) => {
+    const standing = await linting.documentSettingsOf(uri);
+    if (standing.notLinted || source.kind === 'missing') return undefined;
+    const { settings } = standing;
+    if (source.kind !== 'text') return { uri, line: 1, cause: source.reason };
+    if (isTooLarge(source.text, settings.path)) return { uri, line: 1, cause: 'too large' };
+    const quickly = result?.isSkipped && settings.subject === 'elixir' && !canParse(source.text);
+    const problem = linting.problemOf(settings, source.text, pass, quickly);
+    if (problem) return problem.template ? undefined : { uri, line: problem.line, cause: problem.cause };
+    const [failure] = result?.failures ?? [];
+    return failure && { uri, line: 1, cause: causeOfFailure(failure) };
+  };
+}
