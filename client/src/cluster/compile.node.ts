@@ -8,13 +8,15 @@ import { firstOf } from './terminals';
 /** Returns the variables that the compiler had. They may hold secrets, so they must stay in memory. */
 export async function compile(root: Uri, scripts: string, token: CancellationToken, waitsFor: (what: string) => void): Promise<Variables> {
   if (await shouldSave(token)) await workspace.saveAll();
-  if (!isShellSupported()) {
+  waitsFor('your shell');
+  const isSupported = await isShellSupported(token);
+  if (!isSupported) {
     const message = `A local cluster supports bash, zsh and fish, but your default terminal runs ${path.basename(env.shell)}. ${consequence}`;
     if (!(await firstOf(token, window.showErrorMessage(message, withoutShell)))) throw new CancellationError();
   }
   const job = { name: 'mix compile', script: path.join(scripts, 'compile.sh'), waitsFor };
   const compileIn = (shell: ShellJob['shell']) => runInShell(root, token, { ...job, shell, check: (status) => check(status, shell) });
-  const variables = (isShellSupported() && (await compileIn('default'))) || (await compileIn('plain'));
+  const variables = (isSupported && (await compileIn('default'))) || (await compileIn('plain'));
   if (!variables) throw new CancellationError();
   return variables;
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationError, type CancellationToken, env, type Terminal, Uri, window, workspace } from 'vscode';
 import type { Variables } from '../../../core/text/lab-variables';
+import { knownShell } from './default-shell';
 import { openPipe } from './pipe.node';
 import { askUntil } from './question';
 import { closing, firstOf } from './terminals';
@@ -18,7 +19,11 @@ export const withoutShell = 'Start Without My Shell';
 export const consequence = 'Without it, the nodes get VS Code’s Elixir and variables, and none from direnv, mise or Nix.';
 const atPrompt = 'It Shows Its Prompt';
 
-export const isShellSupported = (): boolean => shells.includes(path.basename(env.shell));
+/** Waits until VS Code knows the default shell. Throws a `CancellationError` if the user cancels. */
+export async function isShellSupported(token: CancellationToken): Promise<boolean> {
+  return shells.includes(path.basename(await firstOf(token, knownShell(env))));
+}
+
 /** Whether VS Code's shell integration can tell that the prompt is there. */
 const reportsPrompt = (): boolean =>
   ['bash', 'zsh', 'fish'].includes(path.basename(env.shell)) &&

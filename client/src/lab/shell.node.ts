@@ -23,7 +23,7 @@ export function createLabShell({ extensionUri, subscriptions }: ExtensionContext
   let socket: Promise<string> | undefined;
 
   async function environment(root: Uri, token: CancellationToken): Promise<Variables> {
-    if (isDeclined || !isShellSupported()) return process.env as Variables;
+    if (isDeclined || !(await isShellSupported(token))) return process.env as Variables;
     const variables = await runInShell(root, token, job);
     isDeclined = !variables;
     // The user has agreed to a run with VS Code's MIX_ENV.
