@@ -19,7 +19,7 @@ export function toneIcon(tone: Tone): TemplateResult {
 
 /** Renders a warning that the page shows an earlier run, if `why` is set. */
 export function outdatedNotice(why: string | undefined): TemplateResult {
-  return html`<div role="status">${why ? html`<p class="callout caution">${toneIcon('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
+  return html`<div role="status">${why ? html`<p class="callout caution">${toneIcon('caution')} This page shows an earlier run. ${why}</p>` : nothing}</div>`;
 }
 
 export function verifyButton(ask: (request: { readonly type: 'verify-fix' }) => void, isRunning: boolean): TemplateResult {

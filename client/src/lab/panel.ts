@@ -29,7 +29,7 @@ export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
   readonly track: TrackRun;
 }
 
-export function createRunPanel<Shown>(
+export function createRunPanel<Shown extends { readonly outdated?: string }>(
   context: ExtensionContext,
   {
     tool,
@@ -45,6 +45,7 @@ export function createRunPanel<Shown>(
     kind: tool,
     type: tool,
     titleOf: title,
+    restored: (shown) => ({ ...shown, outdated: 'It ran before the window was reloaded, and the code may have changed since.' }),
     cancelRun: () => runs[0]?.cancel(),
     onVerdictRequest: (request, column) => onVerdictRequest?.(request, column),
   });

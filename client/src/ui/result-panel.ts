@@ -34,6 +34,8 @@ export interface ResultPage<Shown> {
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
   /** The failures that an assistant can investigate. */
   subjectsOf?(shown: Shown): readonly InvestigationSubject[];
+  /** Returns what the page shows of a result from before the window was reloaded. */
+  restored?(shown: Shown): Shown;
   cancelRun?(): void;
   readonly onVerdictRequest?: OnVerdictRequest;
 }
@@ -51,7 +53,7 @@ const panelOptions = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(
   context: ExtensionContext,
-  { kind, type, titleOf, isShown, receive: act, subjectsOf, cancelRun, onVerdictRequest }: ResultPage<Shown>,
+  { kind, type, titleOf, isShown, receive: act, subjectsOf, restored, cancelRun, onVerdictRequest }: ResultPage<Shown>,
 ): ResultPanel<Shown> {
   const viewType = `netsplit.${kind}`;
   let current: OpenPage<Shown> | undefined;
@@ -113,8 +115,9 @@ export function createResultPanel<Shown>(
     window.registerWebviewPanelSerializer(viewType, {
       async deserializeWebviewPanel(panel, state: unknown) {
         // VS Code restores a page only when its tab is shown, which may be after a newer result.
-        if (current || !isShown(state)) panel.dispose();
-        else current = adopt(panel, state);
+        if (current || !isShown(state)) return void panel.dispose();
+        current = adopt(panel, state);
+        if (restored) send(current, restored(state));
       },
     }),
   );

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../../support/lab';
 import { designPage as shown } from '../design-window';
+import { reloadWithTab } from '../reload';
 import { closeDrillPage, dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
@@ -124,4 +125,13 @@ step('a drill with steps runs from the Testing view, and fails at the line of it
     .filter({ hasText: `Ln ${line},` })
     .waitFor();
   await workbench.picture('drill-steps');
+});
+
+step('after a reload, the page says that it shows an earlier run, and offers to run it again', async () => {
+  const notice = shown().getByText('This page shows an earlier run. It ran before the window was reloaded');
+  assert.equal(await notice.count(), 0);
+  await reloadWithTab(workbench.page, 'only a majority has a leader');
+  await notice.waitFor();
+  await shown().getByRole('button', { name: 'Run again' }).waitFor();
+  await workbench.picture('drill-reloaded');
 });

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Page } from 'playwright-core';
 import { chooseKind, waitForFileText } from '../design-window';
+import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
 const step = story('reload', {
@@ -17,24 +17,6 @@ const tab = (hasText: string) => workbench.page.locator('.tab', { hasText });
 const activeTab = (hasText: string) => workbench.page.locator('.tab.active', { hasText });
 const headline = () => shown().getByRole('heading', { level: 1 });
 const name = () => shown().getByRole('textbox', { name: 'What do you call it?' });
-
-/** VS Code stores its open editors in IndexedDB every few seconds, and sends no event when it has. A reload before that would lose the tab. */
-async function reloadWithTab(page: Page, title: string): Promise<void> {
-  await page.evaluate(`(async () => {
-    const done = (request) => new Promise((resolve, reject) => Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }));
-    for (const signal = AbortSignal.timeout(120_000); ; signal.throwIfAborted()) {
-      for (const { name } of await indexedDB.databases()) {
-        if (!name.startsWith('vscode-web-state-db-')) continue;
-        const database = await done(indexedDB.open(name));
-        const editors = await done(database.transaction('ItemTable').objectStore('ItemTable').get('memento/workbench.parts.editor'));
-        database.close();
-        if (String(editors).includes(${JSON.stringify(title)})) return;
-      }
-      await new Promise((resolve) => setTimeout(resolve, 200));
-    }
-  })()`);
-  await page.reload({ waitUntil: 'commit' });
-}
 
 let recommendation = '';
 
