@@ -17,7 +17,7 @@ import { designCommand, explainCommand, type FileParams, type ProjectReview, rev
 import { reviewPage } from '../webview/review/page';
 import { reviewFilesCommand } from './chat/review-commands';
 import { sendWithProgress } from './ui/request-progress';
-import { chooseFolder } from './workspace/folders';
+import { chooseProject, mixFileIn } from './workspace/projects';
 
 /** The command behind the page's source links. Opens a file at a one-based line. */
 const openCommand = 'netsplit.openPlace';
@@ -33,7 +33,7 @@ const pageCommands = {
 };
 
 const noReviewMessages = {
-  noProject: 'No Mix project found: there is no mix.exs in this folder or a parent folder.',
+  noProject: 'No Mix project found: open a folder that has a mix.exs.',
   tooLarge: 'The project has more files than netsplit.maxFiles allows. Increase that setting to review it.',
 } as const;
 
@@ -77,8 +77,9 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   }
 
   async function review(): Promise<void> {
-    const file = await fileToReview();
-    if (file && (await show(file))) panel?.reveal();
+    const root = await chooseProject();
+    if (!root) void window.showInformationMessage(noReviewMessages.noProject);
+    else if (root !== 'cancelled' && (await show(mixFileIn(root)))) panel?.reveal();
   }
 
   /** Reviews the file's project and renders the page. Returns false if cancelled or if no review is possible. */
@@ -124,12 +125,4 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     ),
   ];
   return { dispose: () => registrations.forEach((registration) => void registration.dispose()) };
-}
-
-/** Returns the active editor's file, or else the `mix.exs` of the chosen workspace folder. */
-async function fileToReview(): Promise<Uri | undefined> {
-  const document = window.activeTextEditor?.document;
-  if (document && !document.isUntitled && document.uri.scheme !== 'output') return document.uri;
-  const folder = await chooseFolder('Folder to review', 'Open the folder of the project to review first.');
-  return folder && Uri.joinPath(folder.uri, 'mix.exs');
 }

@@ -9,3 +9,4 @@ import './stories/preview';
 import './stories/problems';
 import './stories/typing';
 import './stories/whole-project';
+import './stories/subfolder';

@@ -14,8 +14,7 @@ import {
 } from 'vscode';
 import type { Variables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
-import { excludedFoldersGlob, projectsAmong } from '../lab/projects';
-import { pathWithin } from '../workspace/folders';
+import { chooseAmong, labelOf, mixFileIn, workspaceProjects } from '../workspace/projects';
 import { Cluster, names, nodeOf } from './cluster.node';
 import { compile } from './compile.node';
 import { OwnEpmd } from './epmd.node';
@@ -172,23 +171,19 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
   }
 
   return async (folder) => {
-    const root = await chooseProject(folder);
-    if (root) startAndReport(root);
+    // A project around the open folder is not covered by the user's trust in that folder.
+    const all = (await workspaceProjects())
+      .filter((root) => workspace.getWorkspaceFolder(root))
+      .map((root) => ({ label: labelOf(root), root }));
+    if (all.length === 0) void window.showErrorMessage('A local cluster needs a Mix project. Open a folder that has a mix.exs.');
+    const chosen = await chooseAmong(all, folder instanceof Uri ? mixFileIn(folder) : undefined);
+    if (chosen) startAndReport(chosen.root);
   };
 }
 
 async function runningNames(): Promise<readonly string[]> {
   const registered = await registeredNames();
   return names.filter((name) => registered?.includes(name));
-}
-
-/** An application of an umbrella starts from the umbrella's root. */
-async function chooseProject(folder: unknown): Promise<Uri | undefined> {
-  const all = await projectsAmong(await workspace.findFiles('**/mix.exs', excludedFoldersGlob));
-  const around = all.filter(({ root }) => folder instanceof Uri && pathWithin(root, Uri.joinPath(folder, 'mix.exs')));
-  const [innermost] = around.sort((a, b) => b.root.path.length - a.root.path.length);
-  if (all.length === 0) void window.showErrorMessage('A local cluster needs a Mix project. Open a folder that has a mix.exs.');
-  return (innermost ?? (all.length > 1 ? await window.showQuickPick(all, { placeHolder: 'Which project should start?' }) : all[0]))?.root;
 }
 
 /** Each node has every third port, so that no two choose the same one. */

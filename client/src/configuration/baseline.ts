@@ -1,17 +1,18 @@
 /** *Write a Baseline*: records the findings of the saved files, and names that file in `.netsplit.json`. */
-import { ProgressLocation, Uri, window, workspace } from 'vscode';
+import { ProgressLocation, RelativePattern, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
+import { joinWithAnd } from '../../../core/text/words';
 import { baselineIn } from '../../../core/workspace/configuration-edit';
 import { textOf } from '../design/project';
 import type { LabCli } from '../lab/cli';
 import { showOutcome } from '../ui/outcome';
-import { chooseFolder, exists, pathWithin } from '../workspace/folders';
+import { exists, pathWithin } from '../workspace/folders';
+import { excludedFoldersGlob } from '../workspace/projects';
+import { chooseConfigurationFolder, configurationName } from './configuration';
 import { configure } from './configure';
 
-const configurationName = '.netsplit.json';
-
 export async function writeBaseline(client: BaseLanguageClient, cli: LabCli | undefined): Promise<void> {
-  const folder = await baselineFolder();
+  const folder = await chooseConfigurationFolder('Folder for the baseline', 'Open a folder first. The baseline is written there.');
   if (!folder) return;
   if (!cli || folder.scheme !== 'file')
     return showOutcome({ done: false, text: 'Writing a baseline needs a folder on disk. Open a clone of the project.' });
@@ -32,7 +33,7 @@ export async function writeBaseline(client: BaseLanguageClient, cli: LabCli | un
   );
   if (!outcome?.done) return showOutcome(outcome);
   await configure(client, { uri: client.code2ProtocolConverter.asUri(configuration), change: { baseline } });
-  await showOutcome({ done: true, text: `${outcome.text} Commit it with .netsplit.json.`, file });
+  await showOutcome({ done: true, text: `${outcome.text} Commit it with .netsplit.json.${await noteOnInnerConfigurations(folder)}`, file });
 }
 
 async function confirmReplace(file: Uri): Promise<boolean> {
@@ -40,24 +41,9 @@ async function confirmReplace(file: Uri): Promise<boolean> {
   return (await window.showWarningMessage(`Replace ${workspace.asRelativePath(file)}?`, { modal: true, detail }, 'Replace')) !== undefined;
 }
 
-/**
- * Returns the folder of the `.netsplit.json` in the active editor. Falls back to the chosen workspace folder's nearest configured ancestor,
- * then to that folder itself.
- */
-async function baselineFolder(): Promise<Uri | undefined> {
-  const active = window.activeTextEditor?.document.uri;
-  if (active?.path.endsWith(`/${configurationName}`)) return Uri.joinPath(active, '..');
-  const folder = await chooseFolder('Folder for the baseline', 'Open a folder first. The baseline is written there.');
-  return folder && ((await nearestConfiguredFolder(folder.uri)) ?? folder.uri);
-}
-
-/**
- * Finds the nearest folder at or above `folder` with a `.netsplit.json`, which a new file would shadow. As in the server, parent folders
- * count only within a git repository.
- */
-async function nearestConfiguredFolder(folder: Uri, found?: Uri): Promise<Uri | undefined> {
-  const nearest = found ?? ((await exists(Uri.joinPath(folder, configurationName))) ? folder : undefined);
-  if (await exists(Uri.joinPath(folder, '.git'))) return nearest;
-  const parent = Uri.joinPath(folder, '..');
-  return parent.path === folder.path ? undefined : nearestConfiguredFolder(parent, nearest);
+/** A file has only its nearest configuration, so the baseline does not reach the folders that have their own. */
+async function noteOnInnerConfigurations(folder: Uri): Promise<string> {
+  const found = await workspace.findFiles(new RelativePattern(folder, `*/**/${configurationName}`), excludedFoldersGlob);
+  const names = found.map((file) => workspace.asRelativePath(Uri.joinPath(file, '..'))).sort();
+  return names.length === 0 ? '' : ` It hides nothing in folders with their own ${configurationName}: ${joinWithAnd(names)}.`;
 }

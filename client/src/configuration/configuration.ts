@@ -1,6 +1,9 @@
-/** The command that writes a `.netsplit.json` to start from. */
+/** Finds a project's `.netsplit.json`, or writes one to start from. */
 import { Uri, window, workspace } from 'vscode';
-import { chooseFolder, exists } from '../workspace/folders';
+import { exists } from '../workspace/folders';
+import { chooseProjectOrFolder } from '../workspace/projects';
+
+export const configurationName = '.netsplit.json';
 
 const initialConfiguration = `// Netsplit configuration for this folder and its subfolders.
 {
@@ -19,11 +22,30 @@ const initialConfiguration = `// Netsplit configuration for this folder and its 
 }
 `;
 
-/** Creates `.netsplit.json` unless it exists, and opens it. If several folders are open, the user picks one. */
+/** Opens the `.netsplit.json` that governs the project, and creates one if none does. */
 export async function createConfiguration(): Promise<void> {
-  const folder = await chooseFolder('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
+  const folder = await chooseConfigurationFolder('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
   if (!folder) return;
-  const file = Uri.joinPath(folder.uri, '.netsplit.json');
+  const file = Uri.joinPath(folder, configurationName);
   if (!(await exists(file))) await workspace.fs.writeFile(file, new TextEncoder().encode(initialConfiguration));
   await window.showTextDocument(file);
+}
+
+/** Returns the folder of the `.netsplit.json` that is in front or governs the chosen project. If there is none, returns the project's. */
+export async function chooseConfigurationFolder(placeHolder: string, why: string): Promise<Uri | undefined> {
+  const active = window.activeTextEditor?.document.uri;
+  if (active?.path.endsWith(`/${configurationName}`)) return Uri.joinPath(active, '..');
+  const root = await chooseProjectOrFolder(placeHolder, why);
+  return root && ((await nearestConfiguredFolder(root)) ?? root);
+}
+
+/**
+ * Finds the nearest folder at or above `folder` with a `.netsplit.json`, which a new file would shadow. As in the server, folders outside
+ * the workspace count only within a git repository.
+ */
+async function nearestConfiguredFolder(folder: Uri, found?: Uri): Promise<Uri | undefined> {
+  const nearest = found ?? ((await exists(Uri.joinPath(folder, configurationName))) ? folder : undefined);
+  if ((nearest && workspace.getWorkspaceFolder(nearest)) || (await exists(Uri.joinPath(folder, '.git')))) return nearest;
+  const parent = Uri.joinPath(folder, '..');
+  return parent.path === folder.path ? undefined : nearestConfiguredFolder(parent, nearest);
 }

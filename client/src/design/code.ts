@@ -16,11 +16,11 @@ import { leftToYouTitle, standaloneWarningsOf, warningLines, warningsTitle } fro
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
 import { localClusterButton } from '../cluster/offer';
 import { showPreview } from '../preview/preview';
-import { chooseFolder } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
+import { chooseProjectOrFolder } from '../workspace/projects';
 import { judgedIn, outlookIn } from './analysis';
 import { showNextSteps } from './next-steps';
-import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
+import { hasDecodingErrors, projectOf, textOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
 export function stateBeforeCodeKey({ app }: ProjectFacts, { module }: GeneratedCode): string {
@@ -40,8 +40,7 @@ export async function previewGeneratedFiles(
   offer: TrialOffer,
   root?: Uri,
 ): Promise<Outcome | undefined> {
-  const folder =
-    root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
+  const folder = root ?? (await chooseProjectOrFolder('Folder for the files', 'Open a folder first. The files are created in it.'));
   if (!folder) return undefined;
   const uriOf = (path: string) => Uri.joinPath(folder, path);
   const shown = (path: string) => workspace.asRelativePath(uriOf(path), false);

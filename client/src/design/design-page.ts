@@ -14,8 +14,9 @@ import type { Lab } from '../lab/lab';
 import { showOutcome } from '../ui/outcome';
 import { copyToClipboard, loadPage } from '../ui/panels';
 import type { Outcome } from '../workspace/knowledge-base';
+import { onlyProject } from '../workspace/projects';
 import { previewGeneratedFiles } from './code';
-import { mixFolder, parseProjectUri, projectOf } from './project';
+import { parseProjectUri, projectOf } from './project';
 import { saveDecision } from './save';
 import { createTrials, type Trials } from './trials';
 
@@ -72,7 +73,7 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
   const outbox = createOutbox(post);
   const page: Page = { panel, isClosed: false, tell: outbox.send };
   const showTrials = async () => {
-    const folder = root ?? (await mixFolder());
+    const folder = root ?? (await onlyProject());
     const list = folder ? await trials.list(folder) : [];
     if (!page.isClosed) post({ type: 'trials', trials: list });
   };
@@ -138,7 +139,7 @@ async function handlePageMessage(
       }
       case 'start-trial':
       case 'cancel-trial': {
-        const folder = root ?? (await mixFolder());
+        const folder = root ?? (await onlyProject());
         if (folder) await trials[message.type === 'start-trial' ? 'start' : 'cancel'](folder, message.text);
         return undefined;
       }

@@ -14,8 +14,9 @@ import { applicationsIn, chooseApplication, projectIn } from '../snippets/snippe
 import { askBySearch, type PickItem, separator } from '../ui/quick-input';
 import { exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base';
+import { chooseProject, mixFileIn } from '../workspace/projects';
 import { openDesignPage } from './design-page';
-import { mixFolder, parseProjectUri, projectOf } from './project';
+import { parseProjectUri, projectOf } from './project';
 
 /** An item of the wizard's opening quick pick: a use case for a new decision, or the answers of an earlier one. */
 interface WizardStart {
@@ -32,13 +33,20 @@ export async function design(context: ExtensionContext, argument?: unknown): Pro
   const given = readAnswers(answers ?? {}).situations.filter(({ kind }) => kind !== undefined || page === true);
   const starts: readonly (WizardStart | undefined)[] =
     given.length > 0 ? given.map((situation) => ({ situation })) : [await pickWizardStart(context)];
-  for (const start of starts) if (start) await openWizard(context, start, parseProjectUri(project));
+  let root = parseProjectUri(project);
+  for (const start of starts.filter((each) => each !== undefined)) {
+    const savedIn = start.saved?.folder.uri;
+    const chosen = root ?? (savedIn && (await exists(mixFileIn(savedIn))) ? savedIn : await chooseProject());
+    if (chosen === 'cancelled') return;
+    root = chosen;
+    await openWizard(context, start, root);
+  }
 }
 
-async function openWizard(context: ExtensionContext, { situation, saved }: WizardStart, named: Uri | undefined): Promise<void> {
-  if (!saved) return openDesignPage(context, situation, await applicationFor(named));
+async function openWizard(context: ExtensionContext, { situation, saved }: WizardStart, project: Uri | undefined): Promise<void> {
+  const root = project && (await applicationFor(project));
+  if (!saved) return openDesignPage(context, situation, root);
   const { choice, folder } = saved;
-  const root = await applicationFor(named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined));
   const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
   const file = await knowledgeBaseOf(folder);
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
@@ -50,11 +58,9 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
 }
 
 /** The root of an umbrella can hold no code, so this asks for one of its applications. Without one, it returns `root`. */
-async function applicationFor(root: Uri | undefined): Promise<Uri | undefined> {
-  const folder = root ?? (await mixFolder());
-  if (!folder) return root;
-  const chosen = await chooseApplication(await applicationsIn(folder, await projectIn(folder)));
-  return chosen ? Uri.joinPath(folder, chosen.folder) : root;
+async function applicationFor(root: Uri): Promise<Uri> {
+  const chosen = await chooseApplication(await applicationsIn(root, await projectIn(root)));
+  return chosen ? Uri.joinPath(root, chosen.folder) : root;
 }
 
 async function pickWizardStart(context: ExtensionContext): Promise<WizardStart | undefined> {

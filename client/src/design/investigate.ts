@@ -4,8 +4,9 @@ import { investigateSymptom } from '../../../doctor/investigation';
 import { symptoms } from '../../../doctor/symptoms';
 import type { DiagnosisPanel } from '../diagnosis/panel';
 import { withProgress } from '../diagnosis/progress';
-import { chooseProject, readProject } from '../diagnosis/project';
+import { readProject } from '../diagnosis/project';
 import { askOne } from '../ui/quick-input';
+import { chooseProject } from '../workspace/projects';
 import { findEvidence } from './evidence';
 
 /** Asks for the symptom, or takes it from `{ symptom }`. */
@@ -18,10 +19,10 @@ export async function investigate(client: BaseLanguageClient, panel: DiagnosisPa
       symptoms.map((one) => ({ label: one.title, detail: one.looksLike, value: one })),
     ));
   if (!symptom) return;
-  const file = await chooseProject();
-  if (file === 'cancelled') return;
+  const folder = await chooseProject();
+  if (folder === 'cancelled') return;
   const rules = [...new Set(symptom.hypotheses.flatMap((hypothesis) => hypothesis.rules))];
-  const project = await withProgress('Looking for related findings', (_progress, token) => readProject(client, file, rules, token));
+  const project = await withProgress('Looking for related findings', (_progress, token) => readProject(client, folder, rules, token));
   if (project === undefined) return;
   if (typeof project !== 'string') return panel.show({ investigation: investigateSymptom(symptom, project), root: project.root });
   // Without a project, the rules still run on each Elixir file.

@@ -5,11 +5,12 @@ import { decodeLossy, decodeText } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../workspace/folders';
+import { onlyProject } from '../workspace/projects';
 import { releaseSetupIn } from './analysis';
 
-/** Reads the facts of the Mix project at `root`, by default the first open folder with a mix.exs. The facts are empty if there is none. */
+/** Reads the facts of the Mix project at `root`, by default the workspace's only one. The facts are empty if there is none. */
 export async function projectOf(root?: Uri): Promise<ProjectFacts> {
-  const found = root ?? (await mixFolder());
+  const found = root ?? (await onlyProject());
   return projectFacts({
     now: Date.now(),
     setup: async () => found && releaseSetupIn(found),
@@ -24,14 +25,6 @@ export async function projectOf(root?: Uri): Promise<ProjectFacts> {
           )
         : [],
   });
-}
-
-/** The first folder that has a mix.exs. */
-export async function mixFolder(): Promise<Uri | undefined> {
-  for (const { uri } of workspace.workspaceFolders ?? []) {
-    if (await exists(Uri.joinPath(uri, 'mix.exs'))) return uri;
-  }
-  return undefined;
 }
 
 /**

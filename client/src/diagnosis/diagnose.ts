@@ -6,11 +6,12 @@ import { createDoctor, type Doctor, diagnoseProject, doctorRules, type KnownProj
 import { investigateDiagnosis } from '../../../doctor/investigation';
 import { showOutcome } from '../ui/outcome';
 import { askOne, type PickItem, separator } from '../ui/quick-input';
+import { chooseProject } from '../workspace/projects';
 import { createClipboard, fileInput, fileNameOf, type LogInput, type StreamFile, selectionInput } from './input';
 import type { DiagnosisPanel } from './panel';
 import { copyProbe } from './probe';
 import { type ProgressReporter, withProgress } from './progress';
-import { chooseProject, type Project, readProject } from './project';
+import { type Project, readProject } from './project';
 
 const sourceNames = ['selection', 'clipboard', 'file', 'project', 'probe', 'symptom'] as const;
 
@@ -39,10 +40,10 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
     if (source === undefined) return;
     if (source === 'symptom') return commands.executeCommand('netsplit.investigate');
     if (source === 'selection' && !editor) return showOutcome({ done: false, text: 'Select some lines of a log first.' });
-    const file = await chooseProject();
-    if (file === 'cancelled') return;
+    const folder = await chooseProject();
+    if (folder === 'cancelled') return;
     if (source === 'probe') {
-      const project = await withProgress('Reading the project', (_progress, token) => readProject(client, file, [], token));
+      const project = await withProgress('Reading the project', (_progress, token) => readProject(client, folder, [], token));
       return project === undefined ? undefined : copyProbe(typeof project === 'string' ? undefined : project.names.my_app);
     }
     const shown = await withProgress('Diagnosing the cluster', async (progress, token) => {
@@ -51,7 +52,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
       if (token.isCancellationRequested) return undefined;
       progress.report({ message: 'checking the project' });
       // If the project cannot be read, the log alone still gives a useful diagnosis.
-      const answer = await readProject(client, file, doctor?.rules() ?? doctorRules(), token).catch(
+      const answer = await readProject(client, folder, doctor?.rules() ?? doctorRules(), token).catch(
         () => 'The project’s files could not be checked. For details, choose “Show Log” in “Netsplit: Troubleshoot the Extension”.',
       );
       const project = typeof answer === 'string' ? undefined : answer;

@@ -1,45 +1,13 @@
 /** Finds the Mix project to diagnose, and fetches its facts from the server. */
-import { type CancellationToken, FileType, Uri, window, workspace } from 'vscode';
+import type { CancellationToken, Uri } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { type ClusterFacts, type ClusterFactsParams, clusterFactsRequest } from '../../../core/workspace/protocol';
 import type { InvestigationContext } from '../../../doctor/investigation';
-import { askOne } from '../ui/quick-input';
+import { mixFileIn } from '../workspace/projects';
 
 export interface Project extends Required<InvestigationContext> {
   readonly root: string;
-}
-
-/** How many levels below an open folder a `mix.exs` is looked for. */
-const mixSearchDepth = 2;
-
-/**
- * Returns a file that identifies the project: a visible Elixir file, or else a `mix.exs` in the open folders. Returns `cancelled` if there
- * are several and the user picks none.
- */
-export async function chooseProject(): Promise<Uri | 'cancelled' | undefined> {
-  const shown = [window.activeTextEditor, ...window.visibleTextEditors].find(
-    (editor) => editor?.document.languageId === 'elixir' && isOwnFile(editor.document.uri),
-  );
-  if (shown) return shown.document.uri;
-  const found = (await Promise.all((workspace.workspaceFolders ?? []).map(({ uri }) => mixFilesIn(uri, mixSearchDepth)))).flat();
-  if (found.length <= 1) return found[0];
-  const items = found.map((value) => ({ label: workspace.asRelativePath(value), value }));
-  return (await askOne('Which project is it about?', items)) ?? 'cancelled';
-}
-
-/** False for untitled documents, dependencies and build output. If folders are open, also false for files outside them. */
-function isOwnFile(uri: Uri): boolean {
-  if (uri.scheme === 'untitled' || /\/(?:deps|_build)\//.test(uri.path)) return false;
-  return (workspace.workspaceFolders ?? []).length === 0 || workspace.getWorkspaceFolder(uri) !== undefined;
-}
-
-async function mixFilesIn(folder: Uri, levels: number): Promise<readonly Uri[]> {
-  const entries = await workspace.fs.readDirectory(folder).then(undefined, (): [string, FileType][] => []);
-  if (entries.some(([name]) => name === 'mix.exs')) return [Uri.joinPath(folder, 'mix.exs')];
-  if (levels === 0) return [];
-  const below = entries.filter(([name, type]) => type === FileType.Directory && !/^(?:\.|(?:deps|_build|node_modules)$)/.test(name));
-  return (await Promise.all(below.map(([name]) => mixFilesIn(Uri.joinPath(folder, name), levels - 1)))).flat();
 }
 
 const noProjectMessages = {
@@ -50,14 +18,14 @@ const noProjectMessages = {
 /** Returns the project's facts, or a message that explains why they are unavailable. */
 export async function readProject(
   client: BaseLanguageClient,
-  file: Uri | undefined,
+  folder: Uri | undefined,
   rules: readonly string[],
   token: CancellationToken,
 ): Promise<Project | string> {
-  if (!file) return noProjectMessages.noProject;
+  if (!folder) return noProjectMessages.noProject;
   const facts = await client.sendRequest<ClusterFacts>(
     clusterFactsRequest,
-    { uri: file.toString(), rules } satisfies ClusterFactsParams,
+    { uri: mixFileIn(folder).toString(), rules } satisfies ClusterFactsParams,
     token,
   );
   if ('none' in facts) return noProjectMessages[facts.none];

@@ -13,6 +13,7 @@ import type { ConfirmedFindingFilter } from '../findings/confirmed';
 import { findFixAction, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import { registerVerify } from '../verify/verify';
+import { chooseAmong } from '../workspace/projects';
 import { labChoices } from './choices';
 import type { LabCli } from './cli';
 import { canRun, refusalOf } from './consent';
@@ -143,14 +144,13 @@ function registerRuns(
   }
 
   async function chooseInProject(tool: RunKind): Promise<readonly TestItem[] | undefined> {
-    const { kind, label } = tools[tool].unwritten;
-    const choices = tree.mixProjects().map((project) => ({ label: project.label, description: project.obstacles[kind] ?? '', project }));
-    const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
+    const { kind } = tools[tool].unwritten;
+    const chosen = await chooseAmong(tree.mixProjects().map((project) => ({ ...project, description: project.obstacles[kind] ?? '' })));
     if (!chosen) return undefined;
     // Like `netsplit drill`, prefer the project's drill files if it has any.
-    const files = entriesOf('drill').filter((item) => isFileBacked(item) && `${rootOf(item)}` === `${chosen.project.root}`);
+    const files = entriesOf('drill').filter((item) => isFileBacked(item) && `${rootOf(item)}` === `${chosen.root}`);
     if (tool === 'drill' && files.length > 0) return files;
-    const id = builtInItemId(kind, chosen.project.root);
+    const id = builtInItemId(kind, chosen.root);
     if (!itemWith(id)) {
       // The obstacle comes from a text search, which misses computed configuration, so let the user override it.
       const why = `Judging by its files, ${chosen.label} ${chosen.description}. ${tools[tool].instead}`;

@@ -1,9 +1,10 @@
-/** Finds the workspace's Mix projects and what can run in each, without executing project code. */
+/** Finds what can run in each of the workspace's Mix projects, without executing project code. */
 import { RelativePattern, Uri, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { isInRepository } from '../drill/deploy';
 import { readRegularFile } from '../workspace/files';
 import { pathWithin } from '../workspace/folders';
+import { excludedFoldersGlob, isUmbrellaChildOf, labelOf, readManifest, topLevelOf } from '../workspace/projects';
 import { type Obstacles, obstaclesOf } from './obstacles';
 
 export interface MixProject {
@@ -12,14 +13,6 @@ export interface MixProject {
   readonly obstacles: Obstacles;
 }
 
-interface Manifest {
-  readonly root: Uri;
-  readonly text: string;
-  readonly apps: string | undefined;
-}
-
-export const excludedFoldersGlob = '**/{deps,_build,node_modules,.elixir_ls}/**';
-
 const isManifest = ({ path }: Uri): boolean => path.endsWith('/mix.exs');
 
 /** Whether the file is a `mix.exs` or a config file. Their contents determine what can run. */
@@ -27,19 +20,13 @@ export const isManifestOrConfig = (uri: Uri): boolean => isManifest(uri) || /\/c
 
 const textOf = (file: Uri): Promise<string> => readRegularFile(file).then(decodeLossy, () => '');
 
-const isUmbrellaChildOf = ({ root }: Manifest, outer: Manifest): boolean =>
-  outer.apps !== undefined && Uri.joinPath(outer.root, outer.apps, 'mix.exs').path === Uri.joinPath(root, '../mix.exs').path;
-
-const isChildOrFixtureOf = (inner: Manifest, outer: Manifest): boolean =>
-  isUmbrellaChildOf(inner, outer) || /(?:^|\/)(?:test|priv)\//.test(pathWithin(outer.root, inner.root) ?? '');
-
 /**
  * Returns the Mix projects in which the CLI can be started. Excludes umbrella children, and fixtures or templates inside another project.
  */
 export async function projectsAmong(files: readonly Uri[]): Promise<readonly MixProject[]> {
   const all = await Promise.all(files.filter(isManifest).map(readManifest));
   const projects: MixProject[] = [];
-  for (const manifest of all.filter((one) => !all.some((outer) => isChildOrFixtureOf(one, outer)))) {
+  for (const manifest of topLevelOf(all)) {
     const { root } = manifest;
     const parts = [manifest, ...all.filter((one) => isUmbrellaChildOf(one, manifest))];
     const configuration = files.filter((file) => parts.some((part) => pathWithin(part.root, file)?.startsWith('config/')));
@@ -52,12 +39,7 @@ export async function projectsAmong(files: readonly Uri[]): Promise<readonly Mix
       hasTests: (await workspace.findFiles(new RelativePattern(root, '**/*_test.exs'), excludedFoldersGlob, 1)).length > 0,
       isInRepository: await isInRepository(root),
     });
-    projects.push({ root, label: workspace.asRelativePath(Uri.joinPath(root, 'mix.exs'), true).replace(/\/mix\.exs$/, ''), obstacles });
+    projects.push({ root, label: labelOf(root), obstacles });
   }
   return projects;
-}
-
-async function readManifest(file: Uri): Promise<Manifest> {
-  const text = await textOf(file);
-  return { root: Uri.joinPath(file, '..'), text, apps: /\bapps_path: *"([^"]+)"/.exec(text)?.[1] };
 }

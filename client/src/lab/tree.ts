@@ -7,8 +7,9 @@ import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
 import { exists, pathWithin } from '../workspace/folders';
+import { excludedFoldersGlob } from '../workspace/projects';
 import type { LabCli, Scenario } from './cli';
-import { excludedFoldersGlob, isManifestOrConfig, type MixProject, projectsAmong } from './projects';
+import { isManifestOrConfig, type MixProject, projectsAmong } from './projects';
 import { textAt } from './save';
 import { type BuiltInItem, builtInItems, type ToolName, toolNames } from './tools';
 

@@ -7,15 +7,15 @@ import type { Application } from '../../../design/code/snippet-needs';
 import { likelySources } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { releaseSetupIn } from '../design/analysis';
-import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
 import { mixFolderAbove, pathWithin } from '../workspace/folders';
+import { onlyProject } from '../workspace/projects';
 
 /** A cache for the texts of the migrations. They are read only with one. */
 type Migrations = Map<string, string | undefined>;
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
-  return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
+  return (isUntitled ? onlyProject() : mixFolderAbove(uri)).catch(() => undefined);
 }
 
 export function readTextOrUndefined(file: Uri): Promise<string | undefined> {

@@ -4,9 +4,10 @@ import { unreadProjectText } from '../../../design/code/code';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../design/code/snippet-starters';
 import { bodyFor, isConfiguration, refersToModule, type Snippet } from '../../../design/code/snippets';
-import { mixFolder, textOf } from '../design/project';
+import { textOf } from '../design/project';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
+import { chooseProject } from '../workspace/projects';
 import { previewOffer } from './snippet-needs';
 import { applicationsIn, chooseApplication, mixFolderOf, projectIn, sourcesIn, withApplications } from './snippet-project';
 
@@ -18,7 +19,8 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
   const editor = window.activeTextEditor;
   const active = editor?.document;
   const isOwn = active && workspace.getWorkspaceFolder(active.uri) && !/(?:^|\/)deps\//.test(workspace.asRelativePath(active.uri));
-  const root = (isOwn && (await mixFolderOf(active))) || (await mixFolder());
+  const root = (isOwn && (await mixFolderOf(active))) || (await chooseProject());
+  if (root === 'cancelled') return;
   const projects = root ? await withApplications(root, await projectIn(root)) : [];
   const items = withDevelopmentFirst(starterSnippets(snippets), projects).map(({ snippet, reason }) => ({
     label: snippet.prefix,

@@ -4,8 +4,9 @@ import { isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import type { ShownRace } from '../../webview/race/messages';
 import { unsavedDrillFile } from '../drill/presenter';
 import { labFileUri, saveLabFile } from '../lab/save';
-import { childrenOf, isFileBacked } from '../lab/tree';
+import { childrenOf, isFileBacked, rootOf } from '../lab/tree';
 import { exists } from '../workspace/folders';
+import { chooseAmong } from '../workspace/projects';
 
 export type FindTestItem = (id: string) => Promise<TestItem | undefined>;
 
@@ -41,15 +42,17 @@ export async function targetsOfPage(
   return saved ? [saved] : [];
 }
 
-/** All race files and drill files of one project, which the user picks if several have any. */
+/** All race files and drill files of the chosen project. */
 export async function targetsInProject(projects: readonly TestItem[]): Promise<readonly TestItem[]> {
-  const choices = projects
-    .map(({ label, children }) => ({ label, files: childrenOf(children).filter(isFileBacked) }))
-    .filter(({ files }) => files.length > 0);
-  if (choices.length === 0)
+  const choices = projects.map((item) => ({
+    label: item.label,
+    root: rootOf(item),
+    files: childrenOf(item.children).filter(isFileBacked),
+  }));
+  const chosen = await chooseAmong(choices);
+  if (choices.length === 0 || chosen?.files.length === 0)
     void window.showInformationMessage(
       'There are no race files or drill files in test/netsplit. Run a race or a drill that shows the bug, then choose “Verify my fix” on its page.',
     );
-  const chosen = choices.length > 1 ? await window.showQuickPick(choices, { placeHolder: 'Verify which project?' }) : choices[0];
   return chosen?.files ?? [];
 }

@@ -1,14 +1,15 @@
 /** Helpers for workspace folders and URIs. */
 import { FileSystemError, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 
-/** Returns the only open folder, or lets the user pick among several. If none is open, shows `why` as an error and returns undefined. */
+/** Returns the active file's open folder, else the only one, else the user's choice. If none is open, shows `why` as an error and returns undefined. */
 export async function chooseFolder(placeHolder: string, why: string): Promise<WorkspaceFolder | undefined> {
   const folders = workspace.workspaceFolders ?? [];
   if (folders.length === 0) {
     void window.showErrorMessage(why);
     return undefined;
   }
-  return folders.length === 1 ? folders[0] : window.showWorkspaceFolderPick({ placeHolder });
+  const active = window.activeTextEditor && workspace.getWorkspaceFolder(window.activeTextEditor.document.uri);
+  return active ?? (folders.length === 1 ? folders[0] : window.showWorkspaceFolderPick({ placeHolder }));
 }
 
 export async function exists(file: Uri): Promise<boolean> {
