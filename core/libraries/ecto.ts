@@ -23,6 +23,9 @@ export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
+/** Modules that build structs, ids and transactions, and run no query. */
+export const builderModules = ['Ecto', 'Ecto.Multi', 'Ecto.UUID'];
+
 export const changesetModule = 'Ecto.Changeset';
 
 /** Matches the functions that return a new struct, without a changeset. */

@@ -13,7 +13,10 @@ export type Severity = 'error' | 'warning' | 'info' | 'hint';
 /** The guarantee that the reported code puts at risk. */
 export type Category = 'consistency' | 'availability' | 'partition-tolerance' | 'time' | 'correctness' | 'security';
 
-/** A safe fix changes nothing but the defect. An unsafe fix may change other behaviour, and needs review. */
+/**
+ * A safe fix keeps the meaning of working code, so it never makes ignored configuration or a dead clause live. An unsafe fix may change
+ * behaviour, and needs review.
+ */
 export type Safety = 'safe' | 'unsafe';
 
 /** A use case of the design wizard, as passed to `netsplit decide --kind`. */

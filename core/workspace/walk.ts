@@ -1,4 +1,4 @@
-/** Lists the user's files below a folder, skipping dependencies, build output and anything in a `.gitignore`. */
+/** Lists the user's files below a folder, skipping dependencies, build output, nested git worktrees and anything in a `.gitignore`. */
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import { onceFor } from '../elixir/facts';
 import { ignoreFileMatcher, type Matcher } from '../text/globs';
@@ -80,7 +80,7 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
       unreadable.push({ folder, reason: entries.reason });
       return;
     }
-    if (folder !== start && !enter(folder, entries)) {
+    if (folder !== start && ((await isWorktree(files, folder, entries)) || !enter(folder, entries))) {
       refused.push(folder);
       return;
     }
@@ -120,6 +120,13 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
       refused.some((folder) => pathWithin(folder, place) !== undefined) ||
       isIgnored(all, place),
   };
+}
+
+/** Whether the folder is a linked git worktree. A submodule has a `.git` file too, which points into `.git/modules`. */
+async function isWorktree(files: FileSystem, folder: string, entries: readonly Entry[]): Promise<boolean> {
+  if (!entries.some(({ name, kind }) => name === '.git' && kind === 'file')) return false;
+  const link = ((await textOf(files, placeIn(folder, '.git'))) ?? '').trim().replaceAll('\\', '/');
+  return /^gitdir: .*\/worktrees\/[^/]+$/.test(link) && !/\.git\/(?:worktrees\/[^/]+\/)?modules\//.test(link);
 }
 
 /** Whether git ignores the place; a folder must end with `/`. The innermost `.gitignore` with a matching pattern decides. */

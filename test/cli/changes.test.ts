@@ -171,7 +171,7 @@ test('--changed-since accepts paths in a different case on a case-insensitive fi
 test('--changed-since --fix edits only changed files', async (t) => {
   const cwd = repository(t, { 'old.ex': elapsedSource, 'changed.ex': cleanSource });
   write(cwd, { 'changed.ex': elapsedSource });
-  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', '--fix'), []);
+  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', '--fix', '--unsafe-fixes'), []);
   assert.deepEqual([read(cwd, 'old.ex'), read(cwd, 'changed.ex')], [elapsedSource, fixedElapsedSource]);
 });
 

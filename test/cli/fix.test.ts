@@ -5,12 +5,25 @@ import path from 'node:path';
 import test from 'node:test';
 import { check } from '../../cli/src/commands/check';
 import { writeFixed } from '../../cli/src/files/write-fixed';
-import { cleanSource, directory, elapsedSource, fixedElapsedSource, fixture, inProcess, mix, netsplit, read, write } from './netsplit';
+import {
+  cleanSource,
+  directory,
+  fixableSource,
+  fixedSource,
+  fixture,
+  git,
+  inProcess,
+  mix,
+  netsplit,
+  read,
+  repository,
+  write,
+} from './netsplit';
 import { nobody } from './unprivileged';
 
 /** A finding whose fix is unsafe, and one whose fix is safe. */
 const safeAndUnsafeSource = `# netsplit:disable-next-line clock-wall-elapsed -- mistyped
-${elapsedSource}`;
+${fixableSource}`;
 
 test('--fix applies safe fixes and reports what remains', async (t) => {
   const cwd = directory(t, { 'a.ex': safeAndUnsafeSource, 'clean.ex': cleanSource });
@@ -18,22 +31,22 @@ test('--fix applies safe fixes and reports what remains', async (t) => {
   assert.equal(status, 0);
   assert.match(stdout, /^a\.ex:1:12: info\[unused-suppression\] [^\n]*\n$/);
   assert.match(stderr, /^netsplit: fixed 1 finding in 1 file\.$/m);
-  assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource.replace(elapsedSource, fixedElapsedSource));
+  assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource.replace(fixableSource, fixedSource));
   const again = await netsplit(['check', '--fix'], { cwd });
   assert.doesNotMatch(again.stderr, /fixed/);
   assert.match(again.stderr, /^netsplit: no fix to apply, so no file was changed\.$/m);
   assert.doesNotMatch(stderr, /no fix to apply/);
-  assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': elapsedSource }) })).status, 0);
+  assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': fixableSource }) })).status, 0);
 });
 
 test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing changes', async (t) => {
   // Once its spelling is fixed, the directive suppresses the finding below it, which then needs no fix.
   const cwd = directory(t, {
-    'a.ex': `${elapsedSource}\n${safeAndUnsafeSource.replace('Elapsed', 'Other').replace('    Time', '    # netsplit:disable-next-line clock-wall-elapsed -- why\n    Time')}`,
+    'a.ex': `${fixableSource}\n${safeAndUnsafeSource.replace('Members', 'Other').replace('    {:ok', '    # netsplit:disable-next-line ra-result-shape -- why\n    {:ok')}`,
   });
   const { stderr } = await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
   const text = read(cwd, 'a.ex');
-  assert.ok(text.startsWith(fixedElapsedSource), text);
+  assert.ok(text.startsWith(fixedSource), text);
   assert.doesNotMatch(text, /disable-next-line/);
   assert.match(stderr, /^netsplit: fixed \d+ findings in 1 file\.$/m);
   assert.equal((await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd })).status, 0);
@@ -41,47 +54,47 @@ test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing cha
 
 test('fixes keep the byte order mark, line ends, mode and links', async (t) => {
   const cwd = directory(t, {
-    'bom.ex': `\uFEFF${elapsedSource}`,
-    'crlf.ex': elapsedSource.replaceAll('\n', '\r\n'),
-    'run.ex': `#!/usr/bin/env elixir\n${elapsedSource}`,
-    'real/a.ex': elapsedSource,
+    'bom.ex': `\uFEFF${fixableSource}`,
+    'crlf.ex': fixableSource.replaceAll('\n', '\r\n'),
+    'run.ex': `#!/usr/bin/env elixir\n${fixableSource}`,
+    'real/a.ex': fixableSource,
   });
   chmodSync(path.join(cwd, 'run.ex'), 0o750);
   const { mode } = statSync(path.join(cwd, 'run.ex'));
   symlinkSync('real/a.ex', path.join(cwd, 'link.ex'));
   const { status } = await netsplit(['check', '--fix'], { cwd });
   assert.equal(status, 0);
-  assert.equal(read(cwd, 'bom.ex'), `\uFEFF${fixedElapsedSource}`);
-  assert.equal(read(cwd, 'crlf.ex'), fixedElapsedSource.replaceAll('\n', '\r\n'));
-  assert.equal(read(cwd, 'run.ex'), `#!/usr/bin/env elixir\n${fixedElapsedSource}`);
+  assert.equal(read(cwd, 'bom.ex'), `\uFEFF${fixedSource}`);
+  assert.equal(read(cwd, 'crlf.ex'), fixedSource.replaceAll('\n', '\r\n'));
+  assert.equal(read(cwd, 'run.ex'), `#!/usr/bin/env elixir\n${fixedSource}`);
   assert.equal(statSync(path.join(cwd, 'run.ex')).mode, mode);
-  assert.equal(read(cwd, 'real/a.ex'), fixedElapsedSource);
-  write(cwd, { 'real/a.ex': elapsedSource });
+  assert.equal(read(cwd, 'real/a.ex'), fixedSource);
+  write(cwd, { 'real/a.ex': fixableSource });
   assert.equal((await netsplit(['check', '--fix', 'link.ex'], { cwd })).status, 0);
   assert.ok(lstatSync(path.join(cwd, 'link.ex')).isSymbolicLink());
-  assert.equal(read(cwd, 'real/a.ex'), fixedElapsedSource);
+  assert.equal(read(cwd, 'real/a.ex'), fixedSource);
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'bom.ex', 'crlf.ex', 'link.ex', 'real', 'run.ex']);
 });
 
 test('--fix reports an unwritable file with status 2, and fixes the others', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsedSource, 'b.ex': elapsedSource });
+  const cwd = directory(t, { 'a.ex': fixableSource, 'b.ex': fixableSource });
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'a.ex'), 0o444);
   chmodSync(path.join(cwd, 'b.ex'), 0o666);
   const { status, stdout, stderr } = await netsplit(['check', '--fix'], { cwd, ...nobody });
   assert.equal(status, 2);
-  assert.match(stdout, /^a\.ex:5:5: warning\[clock-wall-elapsed\][^\n]*\n$/);
-  assert.match(stderr, /^netsplit: 1 warning in 2 files\.$/m);
+  assert.match(stdout, /^a\.ex:3:5: error\[ra-result-shape\][^\n]*\n$/);
+  assert.match(stderr, /^netsplit: 1 error in 2 files\.$/m);
   assert.match(stderr, /^netsplit: a\.ex: cannot be written: permission denied; not fixed$/m);
-  assert.equal(read(cwd, 'a.ex'), elapsedSource);
-  assert.equal(read(cwd, 'b.ex'), fixedElapsedSource);
+  assert.equal(read(cwd, 'a.ex'), fixableSource);
+  assert.equal(read(cwd, 'b.ex'), fixedSource);
 });
 
 test('writeFixed does not overwrite a file that changed after linting', (t) => {
-  const changed = `# Somebody else was here.\n${elapsedSource}`;
+  const changed = `# Somebody else was here.\n${fixableSource}`;
   const cwd = directory(t, { 'a.ex': changed });
   assert.throws(
-    () => writeFixed(path.join(cwd, 'a.ex'), elapsedSource, fixedElapsedSource, undefined, cwd),
+    () => writeFixed(path.join(cwd, 'a.ex'), fixableSource, fixedSource, undefined, cwd),
     /has changed since it was linted; not fixed/,
   );
   assert.equal(read(cwd, 'a.ex'), changed);
@@ -90,16 +103,16 @@ test('writeFixed does not overwrite a file that changed after linting', (t) => {
 test('--diff shows what --fix would change, as a patch that applies, and writes nothing', async (t) => {
   const cwd = fixture(t, 'shop');
   write(cwd, {
-    'lib/bom.ex': `\uFEFF${elapsedSource}`,
-    'lib/crlf-ß.ex': elapsedSource.replaceAll('\n', '\r\n'),
-    'lib/no end.ex': elapsedSource.trimEnd(),
+    'lib/bom.ex': `\uFEFF${fixableSource}`,
+    'lib/crlf-ß.ex': fixableSource.replaceAll('\n', '\r\n'),
+    'lib/no end.ex': fixableSource.trimEnd(),
   });
   const before = contents(cwd);
   const { status, stdout, stderr } = await netsplit(['check', '--diff'], { cwd });
   assert.equal(status, 1);
   assert.deepEqual(contents(cwd), before);
   assert.match(stdout, /^--- a\/lib\/bom\.ex\n\+\+\+ b\/lib\/bom\.ex\n@@ /);
-  assert.match(stderr, /netsplit: 1 error, 5 warnings, 1 info in 8 files/);
+  assert.match(stderr, /netsplit: 4 errors, 2 warnings, 1 info in 8 files/);
 
   const applied = directory(t, before);
   execFileSync('git', ['apply', '-'], { cwd: applied, input: stdout });
@@ -121,11 +134,11 @@ test('--diff --unsafe-fixes shows unsafe fixes too', async (t) => {
 test('--diff works for standard input', async (t) => {
   const { status, stdout } = await netsplit(['check', '--diff', '--stdin-filename', 'lib/a.ex', '-'], {
     cwd: directory(t, {}),
-    input: elapsedSource,
+    input: fixableSource,
   });
   assert.equal(status, 1);
   assert.match(stdout, /^--- a\/lib\/a\.ex$/m);
-  assert.match(stdout, /^\+ {4}System\.monotonic_time\(:second\) - start$/m);
+  assert.match(stdout, /^\+ {4}\{:ok, members, _leader\} = :ra\.members\(server\)$/m);
 });
 
 /** Returns the text of every file under `root` by path, except in `.git`. */
@@ -162,4 +175,33 @@ end
   const cwd = directory(t, { 'mix.exs': mix, '.formatter.exs': '[line_length: 60]\n', 'lib/tally.ex': tally });
   await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
   assert.match(read(cwd, 'lib/tally.ex'), /:ets\.update_counter\(\n {6}:votes,\n/);
+});
+
+test('--fix keeps a suppression while another file does not parse, and one for an unknown rule', async (t) => {
+  const comment = (rule: string) => `# netsplit:disable-for-next-line ${rule} -- agreed\n${cleanSource}`;
+  const [unused, unknown] = [comment('clock-wall-elapsed'), comment('rule-of-a-newer-release')];
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': unused, 'lib/b.ex': unknown });
+  for (const [other, expected] of [
+    ['defmodule C do\n  @doc """\nend\n', unused],
+    ['defmodule C do\n  def c, do: [1 +]\nend\n', unused],
+    ['defmodule C do\nend\n', cleanSource],
+  ] as const) {
+    write(cwd, { 'lib/c.ex': other });
+    await netsplit(['check', '--fix', 'lib/a.ex', 'lib/b.ex'], { cwd });
+    assert.deepEqual([read(cwd, 'lib/a.ex'), read(cwd, 'lib/b.ex')], [expected, unknown], other);
+  }
+});
+
+test('--fix skips a nested worktree unless it is named or is the working directory, and enters a submodule', async (t) => {
+  const files = { 'mix.exs': mix, 'lib/a.ex': fixableSource };
+  const cwd = repository(t, files);
+  git(cwd, '-c', 'protocol.file.allow=always', 'submodule', 'add', '-q', repository(t, files), 'worktrees/library');
+  const trees = ['.trees/other', '.trees/named', '.trees/current'];
+  for (const tree of trees) git(cwd, 'worktree', 'add', '-q', tree);
+  const fixed = () => ['.', 'worktrees/library', ...trees].filter((folder) => read(cwd, `${folder}/lib/a.ex`) === fixedSource);
+  await netsplit(['check', '--fix'], { cwd });
+  assert.deepEqual(fixed(), ['.', 'worktrees/library']);
+  await netsplit(['check', '--fix', '.', '.trees/named'], { cwd });
+  await netsplit(['check', '--fix'], { cwd: path.join(cwd, '.trees/current') });
+  assert.deepEqual(fixed(), ['.', 'worktrees/library', '.trees/named', '.trees/current']);
 });

@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { rules } from '../../core/rules/index';
-import { bundle, directory, elapsedSource, fixedElapsedSource, fixture, fixtures, netsplit, read } from './netsplit';
+import { bundle, directory, elapsedSource, fixableSource, fixedElapsedSource, fixture, fixtures, netsplit, read } from './netsplit';
 import { validSarif } from './sarif';
 
 const escapeCharacter = '\u001B';
@@ -145,7 +145,7 @@ test('json: has exactly the documented fields', async (t) => {
   assert.equal(typeof related[0].message, 'string');
   assert.deepEqual({ ...related[0], message: '' }, { message: '', path: 'lib/a.ex', range: at(3, 13, 'Time.utc_now()'.length) });
   assert.deepEqual(Object.keys(fix), ['title', 'class', 'safety', 'edits']);
-  assert.equal(fix.safety, 'safe');
+  assert.equal(fix.safety, 'unsafe');
   for (const edit of fix.edits) assert.deepEqual(Object.keys(edit), ['path', 'range', 'newText']);
   assert.equal(applyJsonEdits(elapsedSource, fix.edits), fixedElapsedSource);
   assert.deepEqual(new URL(help).protocol, 'file:');
@@ -312,10 +312,10 @@ test('junit: well-formed, a failed case for each rule of a file, a passed one wi
 });
 
 test('markdown: prints a table and a summary', async (t) => {
-  const cwd = directory(t, { 'a|b.ex': elapsedSource });
+  const cwd = directory(t, { 'a|b.ex': fixableSource });
   const { stdout } = await netsplit(['check', '--format', 'markdown'], { cwd });
-  assert.match(stdout, /^\| warning \| `a\\\|b\.ex:5:5` \| `clock-wall-elapsed` \| .+ \|$/m);
-  assert.match(stdout, /^1 warning in 1 file\. `--fix` fixes 1\. Apply one with `--apply-suggestion PATH:LINE`\.$/m);
+  assert.match(stdout, /^\| error \| `a\\\|b\.ex:3:5` \| `ra-result-shape` \| .+ \|$/m);
+  assert.match(stdout, /^1 error in 1 file\. `--fix` fixes 1\. Apply one with `--apply-suggestion PATH:LINE`\.$/m);
 });
 
 test('--output-file writes further reports, without colours', async (t) => {

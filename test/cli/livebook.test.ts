@@ -22,7 +22,7 @@ test('only executable Elixir cells are checked and fixed, with LF or CRLF', asyn
     const { stdout, stderr } = await netsplit(['check'], { cwd });
     assert.deepEqual(places(stdout), ['priv/a.livemd:8:5: warning[clock-wall-elapsed]']);
     assert.equal(stderr, 'netsplit: 1 warning in 2 files.\n');
-    await netsplit(['check', '--fix'], { cwd });
+    await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
     assert.equal(read(cwd, 'priv/a.livemd'), notebook(fixedElapsedSource).replaceAll('\n', end));
   }
 });
@@ -33,7 +33,7 @@ test('a fix that makes a line too long keeps the Markdown between the cells', as
       .map((code) => `Some prose.\n\n${cell(code)}`)
       .join('');
   const cwd = directory(t, { 'a.livemd': notebook('os_time') });
-  await netsplit(['check', '--fix'], { cwd });
+  await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
   assert.equal(read(cwd, 'a.livemd'), notebook('monotonic_time'));
 });
 

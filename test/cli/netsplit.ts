@@ -131,8 +131,8 @@ export function read(root: string, file: string): string {
 }
 
 /**
- * Source with one `clock-wall-elapsed` finding, at line 5, column 5, with a safe fix. The function has a conventional entry-point name,
- * `run`.
+ * Source with one `clock-wall-elapsed` finding, at line 5, column 5, with an unsafe fix. The function has a conventional entry-point
+ * name, `run`.
  */
 export const elapsedSource = `defmodule Elapsed do
   def run(work) do
@@ -146,6 +146,17 @@ end
 export const fixedElapsedSource = elapsedSource
   .replace('Time.diff(Time.utc_now(), start)', 'System.monotonic_time(:second) - start')
   .replace('Time.utc_now()', 'System.monotonic_time(:second)');
+
+/** Source with one `ra-result-shape` error, at line 3, column 5, with a safe fix. */
+export const fixableSource = `defmodule Members do
+  def all(server) do
+    {:ok, members} = :ra.members(server)
+    members
+  end
+end
+`;
+
+export const fixedSource = fixableSource.replace('members}', 'members, _leader}');
 
 /** Source whose finding depends on project settings: it is a warning on Erlang/OTP 26 or later, and `info` otherwise. */
 export const otpDependentSource = `defmodule Late do

@@ -28,7 +28,7 @@ for (const [name, encode] of Object.entries(encodings)) {
       'known.json': '{ "version": 1, "findings": [] }\n',
     };
     const cwd = directory(t, Object.fromEntries(Object.entries(files).map(([file, text]) => [file, encode(text)])));
-    const { stdout } = await netsplit(['check', '--strict', '--fix', '--baseline', 'known.json'], { cwd });
+    const { stdout } = await netsplit(['check', '--strict', '--fix', '--unsafe-fixes', '--baseline', 'known.json'], { cwd });
     assert.deepEqual(stdout.match(/^\S+(?=: error\[overlapping)/gm), [
       'compose.YML:4:18',
       'dockerfile:2:16',
@@ -42,7 +42,7 @@ for (const [name, encode] of Object.entries(encodings)) {
 
 test('--diff leaves a UTF-16 file out of the patch, and says so', async (t) => {
   const cwd = directory(t, { 'a.ex': Buffer.from(windows(elapsedSource), 'utf16le') });
-  const { stdout, stderr } = await netsplit(['check', '--strict', '--diff'], { cwd });
+  const { stdout, stderr } = await netsplit(['check', '--strict', '--diff', '--unsafe-fixes'], { cwd });
   assert.equal(stdout, '');
   assert.match(stderr, /a\.ex: left out of the patch, because a patch cannot be applied to a UTF-16 file/);
 });

@@ -81,7 +81,7 @@ test('--fix deletes temporary files of dead runs, and keeps those of running one
   const { pid: ended } = spawnSync(process.execPath, ['--version']);
   const cwd = directory(t, { 'a.ex': elapsedSource });
   write(cwd, { [`.netsplit-${ended}.tmp`]: 'half', [`.netsplit-${process.pid}.tmp`]: 'half' });
-  assert.equal((await asProcess(['check', '--fix'], { cwd })).status, 0);
+  assert.equal((await asProcess(['check', '--fix', '--unsafe-fixes'], { cwd })).status, 0);
   assert.equal(read(cwd, 'a.ex'), fixedElapsedSource);
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', `.netsplit-${process.pid}.tmp`, 'a.ex']);
 });
@@ -140,14 +140,14 @@ const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--vers
 
 test('--diff escapes control characters in a terminal, and omits such files from a piped patch', { skip: !hasTerminal }, async (t) => {
   const cwd = directory(t, { 'a.ex': withName(elapsedSource) });
-  const { stdout } = spawnSync('script', ['-qec', `'${process.execPath}' '${bundle}' check --diff`, '/dev/null'], {
+  const { stdout } = spawnSync('script', ['-qec', `'${process.execPath}' '${bundle}' check --diff --unsafe-fixes`, '/dev/null'], {
     cwd,
     encoding: 'utf8',
   });
   assert.match(stdout, /img\/src=x/);
   assert.ok(!stdout.includes('\u001b]0;') && !stdout.includes('\u0007'));
   write(cwd, { 'b.ex': elapsedSource.replaceAll('\n', '\r\n') });
-  const piped = await asProcess(['check', '--diff'], { cwd });
+  const piped = await asProcess(['check', '--diff', '--unsafe-fixes'], { cwd });
   assert.match(piped.stderr, /a\.ex: omitted from the patch/);
   execFileSync('git', ['apply', '-'], { cwd, input: piped.stdout });
   assert.deepEqual([read(cwd, 'a.ex'), read(cwd, 'b.ex')], [withName(elapsedSource), fixedElapsedSource.replaceAll('\n', '\r\n')]);

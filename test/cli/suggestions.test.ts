@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { applyPatch } from 'diff';
-import { directory, elapsedSource, fixedElapsedSource, netsplit } from './netsplit';
+import { directory, elapsedSource, fixableSource, fixedSource, netsplit } from './netsplit';
 
 const fixture = (file: string) => readFileSync(path.join('test/fixtures', file), 'utf8');
 const counter = fixture('four-bugs/lib/depot/counter.ex');
@@ -144,10 +144,10 @@ const quorum =
 
 test('--apply-suggestion applies the safe or unsafe fix of its line, and no other', async (t) => {
   for (const [line, expected, needsReview] of [
-    [4, quorum.replace(', 2)', ', 2) + 1') + elapsedSource, true],
-    [11, quorum + fixedElapsedSource, false],
+    [4, quorum.replace(', 2)', ', 2) + 1') + fixableSource, true],
+    [9, quorum + fixedSource, false],
   ] as const) {
-    const cwd = directory(t, { 'a.ex': quorum + elapsedSource });
+    const cwd = directory(t, { 'a.ex': quorum + fixableSource });
     const { status, stderr } = await netsplit(['check', '--apply-suggestion', `a.ex:${line}`], { cwd });
     assert.equal(status, 0, stderr);
     assert.equal(readFileSync(path.join(cwd, 'a.ex'), 'utf8'), expected);

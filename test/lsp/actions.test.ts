@@ -1,10 +1,11 @@
 /** Tests the code actions of findings, and the text that they produce. */
+
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type CodeAction, type CodeActionContext, CodeActionTriggerKind, type MarkupContent } from 'vscode-languageserver/node';
 import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
-import { elapsed, election, fixedElection, quorum, timing, wonByHalf } from './texts';
+import { elapsed, election, fixedElection, members, quorum, timing, wonByHalf } from './texts';
 
 interface OpenDocument {
   readonly editor: Editor;
@@ -105,7 +106,7 @@ test('an unused suppression is tagged as unnecessary, and its fix removes it', a
 });
 
 test('code actions are filtered by the requested kinds, trigger and diagnostics', async (t) => {
-  const { editor, uri, actionsOn } = await openDocument(t, `${election}${timing}`);
+  const { editor, uri, actionsOn } = await openDocument(t, `${election}${members}`);
   const kinds = async (context: Partial<CodeActionContext>) => [...new Set((await actionsOn(wonByHalf, context)).map(({ kind }) => kind))];
   assert.deepEqual(await kinds({ only: ['quickfix'] }), ['quickfix']);
   assert.deepEqual(await kinds({ only: ['source'] }), ['source.fixAll.netsplit']);
@@ -118,11 +119,11 @@ test('code actions are filtered by the requested kinds, trigger and diagnostics'
   const everything = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   const fixed = async (diagnostics: CodeActionContext['diagnostics']) =>
     (await editor.codeActions(uri, everything, { only: ['quickfix'], diagnostics }))
-      .filter(({ title }) => /^(?:Require|Measure) /.test(title))
+      .filter(({ title }) => /^(?:Require|Match) /.test(title))
       .flatMap((action) => action.diagnostics ?? [])
       .map(({ code }) => code);
-  assert.deepEqual(await fixed([]), [quorum, quorum, elapsed]);
-  assert.deepEqual(await fixed([{ ...(first ?? assert.fail()), source: 'credo' }]), [quorum, quorum, elapsed]);
+  assert.deepEqual(await fixed([]), [quorum, quorum, 'ra-result-shape']);
+  assert.deepEqual(await fixed([{ ...(first ?? assert.fail()), source: 'credo' }]), [quorum, quorum, 'ra-result-shape']);
   assert.deepEqual(await fixed([second ?? assert.fail()]), [quorum, quorum]);
 });
 

@@ -1,11 +1,12 @@
 /** Runs one typical editing session against the built server over each transport. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { type CodeAction, DiagnosticSeverity, type Hover, type MarkupContent } from 'vscode-languageserver/node';
 import { rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
-import { election, fixedElection, quorum as rule, timing } from './texts';
+import { election, fixedElection, members, quorum as rule } from './texts';
 import { nodeIpc, plainStdio, socket, worker } from './transports';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
@@ -82,13 +83,13 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
 
     // A safe fix is preferred and part of `source.fixAll`. The quorum fix needs review, so it is not applied.
     const before = editor.textOf(uri);
-    await editor.change(uri, before + timing);
-    const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), '- started'));
+    await editor.change(uri, before + members);
+    const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), '_all'));
     assert.equal(safe?.isPreferred, true);
     const [fixAll, ...others] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), 'defmodule'), { only: ['source.fixAll'] });
     assert.equal(others.length, 0);
     await editor.apply(fixAll ?? assert.fail('there is no action that fixes all'));
-    assert.equal(editor.textOf(uri), before + timing.replaceAll('os_time', 'monotonic_time'));
+    assert.equal(editor.textOf(uri), before + members.replace('_all', '_all, _leader'));
     await editor.change(uri, fixedElection);
     assert.deepEqual(await editor.diagnostics(uri), []);
 

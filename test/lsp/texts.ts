@@ -30,3 +30,9 @@ export const timing = `defmodule Shop.Timing do
   end
 end
 `;
+
+/** Code with one finding, whose fix is safe. */
+export const members = `defmodule Shop.Members do
+  def check(server), do: {:ok, _all} = :ra.members(server)
+end
+`;

@@ -1,11 +1,9 @@
 /** Finds the IR of the functions that code calls. This parses other files, so it is used only for building edits. */
 
 import { type FileFacts, findFunction, findModule } from '../../elixir/facts';
-import { type Call, type Capture, descendants } from '../../elixir/ir';
-import { countSteps } from '../../elixir/step-budget';
+import type { Call, Capture } from '../../elixir/ir';
 import type { Code } from '../summaries/project-code';
 import { bodiesOf } from '../values/data-flow';
-import { maxCallDepth } from './call-graph';
 import type { ExprInFile } from './references';
 
 /** Returns a module of the project with its file. A module in `from` takes precedence. */
@@ -21,19 +19,4 @@ export function bodiesCalledBy(code: Code, file: FileFacts, call: Call | Capture
   const home = moduleWithFile(code, file, call.module);
   const def = home && findFunction(home.module, call.name, call.kind === 'call' ? call.args.length : call.arity);
   return home ? bodiesOf(def).map((body) => [body, home.file]) : [];
-}
-
-/** Every expression in the given code, and in the project functions that it calls within `maxCallDepth` calls. */
-export function exprsRunAcrossFiles(code: Code, start: readonly ExprInFile[]): readonly ExprInFile[] {
-  const found: ExprInFile[] = [];
-  const bodies = new Map(start.map(([body, file]) => [body, { file, depth: 0 }]));
-  for (const [body, { file, depth }] of bodies) {
-    for (const e of descendants(body)) {
-      countSteps();
-      found.push([e, file]);
-      if (depth === maxCallDepth || (e.kind !== 'call' && e.kind !== 'capture')) continue;
-      for (const [next, home] of bodiesCalledBy(code, file, e)) if (!bodies.has(next)) bodies.set(next, { file: home, depth: depth + 1 });
-    }
-  }
-  return found;
 }

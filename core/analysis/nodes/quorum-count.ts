@@ -7,7 +7,7 @@ import { fieldWritesAround } from '../summaries/field-writes';
 import { testOutcomesAt } from '../values/control-dependence';
 import { calledFunction, definitionOf, directDefinitionsOf, inputsOf, reachedFrom, resultsOf } from '../values/data-flow';
 import { sizeFunctions } from '../values/known-functions';
-import { wordsOfExprs } from '../values/name-words';
+import { splitIntoWords, wordsOfExprs } from '../values/name-words';
 import { mayComeFrom, originsOf } from '../values/origins';
 import { countsAbsent } from './counted-nodes';
 import { actualTotal } from './quorum';
@@ -78,6 +78,12 @@ function otherMembersOf(file: FileFacts, half: HalfThreshold): string | undefine
 const otherNodesWordPattern = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
 
 export const isNamedAsOthers = (words: Iterable<string>): boolean => [...words].some((word) => otherNodesWordPattern.test(word));
+
+/** Whether the votes come from a list that is named like `peers`, and the total is not the size of that list. */
+export function countsOverOthers(file: FileFacts, half: HalfThreshold, { sources }: QuorumCount): boolean {
+  const lists = sources.filter((name) => name !== 'rest' && isNamedAsOthers(splitIntoWords(name)));
+  return lists.length > 0 && !countedPartsOf(actualTotal(file, half), file).some((e) => lists.includes(nameOf(e) ?? ''));
+}
 
 const nameOf = (e: Expr | undefined): string | undefined =>
   e?.kind === 'variable' || e?.kind === 'field' || e?.kind === 'attribute' ? e.name : undefined;

@@ -31,7 +31,7 @@ export default {
   category: 'time',
   severity: 'info',
   hasSuggestions: true,
-  fixable: 'safe',
+  fixable: 'unsafe',
   reportsAtOrigin: true,
   triggers: {
     calls: clockReads.wall,

@@ -26,7 +26,7 @@ export default {
   summary: 'A libcluster strategy is missing a key that it needs, or is given one that it ignores.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { words: ['Strategy'] },
 
@@ -131,7 +131,7 @@ function checkIgnoredKey(
   const renamed = strategy.renamed[name];
   const meant = renamed ?? nearest(name, [...strategy.required, ...strategy.optional]);
   const isThere = all.some((other) => other.name === meant);
-  const fix = meant === undefined || isThere ? undefined : renameKey(file, entry, meant, renamed !== undefined);
+  const fix = meant === undefined || isThere ? undefined : renameKey(file, entry, meant);
   const finding: Finding = {
     range: key.expr.range,
     message: `Unknown \`config:\` key: \`${shortStrategyName(topology)}\` ignores \`${name}\`.${isThere ? ' Remove it.' : renamed !== undefined ? ` Rename it to \`${renamed}\`.` : adviceFor(meant, topologyKeys.includes(name) ? 'Move it out of `config:`, next to `strategy:`.' : 'Remove it.')}`,

@@ -64,6 +64,12 @@ const supervisorArgumentsIn = (file: FileFacts): readonly Expr[] => [
 function* checkArgumentShape(file: FileFacts, argument: Expr): Iterable<Finding> {
   const value = evaluate(file, argument);
   if (areTopologies(argument, value)) {
+    if (listOf(value).items.some(isOption)) {
+      const message =
+        'Invalid `Cluster.Supervisor` argument: it takes no keyword list of options, and crashes at startup. Write `[topologies, [name: …]]`.';
+      yield { range: argument.range, message };
+      return;
+    }
     const title = 'Wrap the topologies in a list';
     const isPairs = argument.kind === 'list' && argument.bare;
     const edits = [insertAt(argument.range.start, '['), insertAt(argument.range.end, ']')];
@@ -100,6 +106,12 @@ function areTopologies(argument: Expr, value: Value): boolean {
   const { items, open } = listOf(value);
   if (items.length === 0) return value.kind === 'list' && !open;
   return items.every((item) => item.kind === 'tuple' && item.items[0]?.kind === 'atom');
+}
+
+/** Whether a keyword entry is an option for the supervisor, and not a topology, whose value is a list. */
+function isOption(entry: Value): boolean {
+  const [key, value] = entry.kind === 'tuple' ? entry.items : [];
+  return (key?.kind === 'atom' && isOneOf(key.value, 'topologies', 'name')) || value?.kind === 'atom';
 }
 
 const nameOf = (e: Expr): string => (e.kind === 'variable' || e.kind === 'call' || e.kind === 'attribute' ? e.name : '');
@@ -182,7 +194,7 @@ function* checkUndefinedCallbacks(file: FileFacts, topology: TopologyExpr, proje
     // For `:erlang`, `connectionFunctions` lists only the node-related functions.
     const isKnown = owner in connectionFunctions && (owner !== ':erlang' || /node|connect/.test(name.value));
     if (!isKnown || arities?.includes(arity)) continue;
-    const fix: Fix = { title: `Use ${usual}`, edits: [replace(value.expr.range, usual)] };
+    const fix: Fix = { title: `Use ${usual}`, safety: 'unsafe', edits: [replace(value.expr.range, usual)] };
     // `Epmd` and `LocalEpmd` never disconnect nodes.
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
     const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : crashTimeByCallback[key];
@@ -195,7 +207,7 @@ function* checkUndefinedCallbacks(file: FileFacts, topology: TopologyExpr, proje
       range: given.range,
       ...(isNeverCalled && { severity: 'info' as const }),
       message: `Undefined function \`${owner}.${name.value}/${arity}\`: libcluster crashes ${moment}. Use \`${usual}\`.`,
-      ...(!owner.includes('partisan') && { fix: arities ? { ...fix, safety: 'unsafe' as const } : fix }),
+      ...(!owner.includes('partisan') && { fix }),
     };
     yield* owner.includes('partisan') ? findingsForVersion(project, 'partisan', [finding]) : [finding];
   }

@@ -31,7 +31,7 @@ export default {
   summary: 'Partisan is configured with a key that it ignores, or with a manager that does not exist.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { words: ['partisan'], manifestWords: ['partisan'] },
 
@@ -110,7 +110,7 @@ function ignoredKeyFinding(file: FileFacts, entries: readonly ConfigEntry[], ent
   return {
     range,
     message: `Unknown key: Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ' and builds a full mesh' : ''}. ${advice}.`,
-    ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
+    ...(fix && { fix }),
     ...(isThere && { suggestions: () => suggestRemoveSetting(file, entry) }),
   };
 }
@@ -153,7 +153,7 @@ function* checkManagerName(context: Context, entry: ConfigEntry): Iterable<Findi
     message: `Unknown manager \`${entry.value.kind === 'atom' ? ':' : ''}${name}\`: Partisan fails to start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
     ...(meant === undefined
       ? { suggestions: () => suggestWorkingManagers(entry) }
-      : { fix: { title: `Use :${meant}`, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
+      : { fix: { title: `Use :${meant}`, edits: [replace(range, `:${meant}`)] } }),
   };
 }
 

@@ -11,7 +11,7 @@ export default {
   summary: 'The data directory of `:ra` is a binary, not a charlist.',
   category: 'availability',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   reportsAtOrigin: true,
   triggers: { words: ['data_dir', 'wal_data_dir', 'start_in'] },
 

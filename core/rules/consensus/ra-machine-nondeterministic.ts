@@ -17,7 +17,7 @@ export default {
   summary: 'The `apply/3` of a `:ra` machine uses a value that differs between replicas.',
   category: 'consistency',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   reportsAtOrigin: true,
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },

@@ -1,4 +1,5 @@
-import { patternsMatching } from '../../analysis/values/result-branches';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { isAssertedBy, patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, isAtom, tupleItems } from '../../elixir/ir';
 import { findingsForVersion } from '../../lint/coverage';
@@ -35,7 +36,7 @@ export default {
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   if (isDependencyOlderThan(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
-  for (const { call, since } of callsWithoutSystem(file, context)) yield missingSystemFinding(file, call, since);
+  for (const { call, since } of callsWithoutSystem(file, context)) yield missingSystemFinding(file, call, since, context);
   for (const bare of bareMembersIn(file, context.project)) {
     const fix = serverIdsFix(file, bare);
     const message = bare.isSingle
@@ -48,13 +49,16 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   }
 }
 
-function missingSystemFinding(file: FileFacts, call: Call, since: number): Finding {
+function missingSystemFinding(file: FileFacts, call: Call, since: number, { project }: Context): Finding {
+  const defect = `Missing system argument: since \`:ra\` ${since}.0, \`${call.name}\` raises without it.`;
+  if (codeAround(file, project).mayCall(':ra_system.start'))
+    return { range: call.callee, message: `${defect} Pass the name of the system that the project starts as the first argument.` };
   // The form of `start_cluster` that takes a system has no timeout argument.
   const timed = call.name === 'start_cluster' && call.args.length === 4;
   const edits = call.parens && !call.piped && !timed ? [insertAt(call.parens.start, ':default, ')] : [];
   return {
     range: call.callee,
-    message: `Missing system argument: since \`:ra\` ${since}.0, \`${call.name}\` raises without it. Pass \`:default\` as the first argument${timed ? ', and remove the timeout' : ''}.`,
+    message: `${defect} Pass \`:default\` as the first argument${timed ? ', and remove the timeout' : ''}.`,
     ...(edits.length > 0 && { fix: { title: 'Pass the default system', edits } }),
     suggestions: () => [...systemArgumentSuggestions(file, call, timed, edits.length > 0)],
   };
@@ -70,7 +74,11 @@ function* checkResultTupleSize(file: FileFacts, call: Call): Iterable<Finding> {
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, started, not_started}\`. Match three elements.`,
-      fix: { title: 'Match three elements', edits: [insertAt(started.range.end, ', _not_started')] },
+      fix: {
+        title: 'Match three elements',
+        safety: isAssertedBy(file, call, pattern) ? 'safe' : 'unsafe',
+        edits: [insertAt(started.range.end, ', _not_started')],
+      },
     };
   }
 }

@@ -1,6 +1,6 @@
 import { tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { eventPatternsOf, monitorsNodesOtherwise, subscriptionsOf } from './analysis/node-events';
+import { buildsEvent, eventPatternsOf, matchesMessage, monitorsNodesOtherwise, subscriptionsOf } from './analysis/node-events';
 import { eventTupleSizeFix, suggestSubscriptionOptions } from './edits/event-fix';
 
 export default {
@@ -9,7 +9,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'error',
   hasSuggestions: true,
-  fixable: 'safe',
+  fixable: 'unsafe',
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {
@@ -17,18 +17,21 @@ export default {
       const subscriptions = subscriptionsOf(file, module);
       const [first, ...others] = subscriptions;
       if (!first || others.some((s) => s?.size !== first.size || s.info !== first.info)) continue;
-      const patterns = eventPatternsOf(file, module);
+      const patterns = eventPatternsOf(file, module).filter((pattern) => matchesMessage(file, pattern));
       const suggestions = () => (others.length === 0 ? suggestSubscriptionOptions(file, first, patterns) : []);
       if (first.size === 3 && monitorsNodesOtherwise(file, module)) continue;
       const related = [{ message: 'The process subscribes here.', range: first.call.range }];
       const matched = new Set(patterns.flatMap(({ event, size }) => (size === first.size ? event : [])));
-      for (const { tuple, event, size } of patterns) {
+      for (const pattern of patterns) {
+        const { tuple, event, size } = pattern;
         if (matched.has(event) || (size !== 2 && size !== 3)) continue;
         const sent = first.size === 3 ? `{:${event}, node, info}` : `{:${event}, node}`;
-        const fix = eventTupleSizeFix(tuple, first.size);
+        const isOwn = buildsEvent(file, module, pattern);
+        const fix = isOwn ? undefined : eventTupleSizeFix(tuple, first.size);
+        const rest = isOwn ? 'misses it. Add a clause for that shape' : 'never matches. Change the pattern to that shape';
         yield {
           range: tuple.range,
-          message: `Wrong tuple size for a node event: this subscription sends \`${sent}\`, so the clause never matches. Change the pattern to that shape.`,
+          message: `Wrong tuple size for a node event: this subscription sends \`${sent}\`, so the clause ${rest}.`,
           related,
           ...(fix ? { fix } : { suggestions }),
         };

@@ -10,12 +10,14 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { forLabUnless } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
+import { stepAround, writesOf } from './analysis/step-effects';
 import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
 import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
-import { lostUpdateSuggestions } from './edits/lost-update';
+import { lostUpdateSuggestions, updatesOverlapping } from './edits/lost-update';
 
 export default {
   id: 'kv-get-then-put',
@@ -57,7 +59,8 @@ export default {
         ...(isAtomicsOrCountersCall(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
-        suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
+        suggestions: () =>
+          forLabUnless(isOnlyWrite(code, file, update, updates), lostUpdateSuggestions(code, file, update, updates, project)),
         ...(isSharedCounter(code, file, race) &&
           !isOneOff(file, write.call) &&
           !isNamedHarmless(file, update) &&
@@ -67,6 +70,12 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Whether the step writes nothing but this update, and those that overlap it, as in a transfer. One edit covers these. */
+function isOnlyWrite(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
+  const own = updatesOverlapping(update, all).flatMap(({ read, write }) => [read.call, write.call]);
+  return writesOf(stepAround(code, [update.write.call, file], own)).length === 0;
+}
 
 const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
 

@@ -4,22 +4,22 @@ import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
-import { type Call, calledModuleOf, type Expr } from '../../elixir/ir';
-import type { Rule, Suggestion } from '../../lint/rule';
-import { followsStoredCheck, isDecidedByCaller } from './analysis/deciding-checks';
-import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
+import { calledModuleOf } from '../../elixir/ir';
+import { forLabUnless } from '../../lint/edits/code';
+import type { Rule } from '../../lint/rule';
+import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor, lockModeOf } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
 import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
 import { fieldUpdates, isSpendable, mapUpdates, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
-import { type Flag, followsStaleFlag } from './analysis/stale-flags';
+import { soundCuresOf } from './analysis/sound-cures';
 import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
 import { scopeAround } from './edits/locking/scope';
 import { isValidatedDebit } from './edits/locking/validated-debit';
 import { relyingOnEcto } from './edits/repo-functions';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
-import { locksFlag, rowLockSuggestions } from './edits/row-lock';
+import { rowLockSuggestions } from './edits/row-lock';
 
 const spendableFieldSource = String.raw`\w{0,30}(?:${spendableWords.join('|')})\w{0,30}`;
 
@@ -43,6 +43,7 @@ export default {
     for (const [first, ...others] of groupBy(fieldUpdates(file, project), ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
+      const fields = [field, ...others.map((other) => other.field)];
       const checks = [first, ...others].flatMap((sum) => fieldChecksBefore(code, file, update, sum.field));
       const increments = rowIncrementSuggestions(file, project, first, checks);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
@@ -55,7 +56,7 @@ export default {
         // One lock on the read covers every update that is computed from it.
         ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isSpendable) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
-        message: `Lost update: a concurrent change to ${formatFieldList([field, ...others.map((other) => other.field)])} can be overwritten. ${adviceFor(databaseOf(file, project, read ?? update), increments.length > 0, checks.length > 0)}`,
+        message: `Lost update: a concurrent change to ${formatFieldList(fields)} can be overwritten. ${adviceFor(databaseOf(file, project, read ?? update), increments.length > 0, checks.length > 0)}`,
         suggestions: () => {
           const schema = schemaOfRow(code, file, row);
           const safe =
@@ -68,22 +69,10 @@ export default {
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, use) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
           const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
-          // `start` is where the atomic part begins. With a deciding check before it, only a run can tell whether the edit is right.
-          const leavesCheckOutside = (start: Expr, isLock: boolean): boolean => {
-            if (checks.length === 0 && !losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
-            // The edit includes this function's own check of the field.
-            const rechecked = checks.length > 0 || isValidatedDebit(scopeAround(file, project), file, first) ? field : undefined;
-            const isCovered = (flag: Flag, setter: Call) =>
-              flag.field === rechecked || (isLock && locksFlag(file, project, use, flag, setter));
-            return (
-              followsStoredCheck(code, file, start, rechecked) ||
-              isDecidedByCaller(code, file, update, rechecked) ||
-              followsStaleFlag(code, [update, file], field, isCovered)
-            );
-          };
-          const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>
-            edits.map((each) => (leavesCheckOutside(start, edits === locks) ? { ...each, class: 'lab' } : each));
-          return [...(losesChanges ? [] : offered(safe, update)), ...offered(locks, read ?? update)];
+          const isRechecked = checks.length > 0 || isValidatedDebit(scopeAround(file, project), file, first);
+          const isCheckStale = checks.length === 0 && !losesChanges && isCheckedByCaller(code, [row, file], field);
+          const sound = isCheckStale ? 'none' : soundCuresOf(code, file, { update, read, fields, isRechecked });
+          return [...forLabUnless(sound === 'all', losesChanges ? [] : safe), ...forLabUnless(sound !== 'none', locks)];
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
@@ -120,10 +109,10 @@ export default {
 } satisfies Rule;
 
 function adviceFor(database: Database, canIncrement: boolean, isChecked: boolean): string {
-  if (!canIncrement) return lockAdviceFor(database);
-  return isChecked
-    ? 'Use `update_all` with `inc:` and the check in its `where`, and handle 0 updated rows.'
-    : `Use \`Repo.update_all\` with \`inc:\`, or ${database === 'SQLite3' ? 'an immediate transaction' : 'lock the row'}.`;
+  const advice = 'Lock first, then check';
+  if (database === 'SQLite3') return `${advice}: use a transaction with \`mode: :immediate\`.`;
+  if (!canIncrement) return `${advice}: read the row with \`${database === 'Tds' ? 'UPDLOCK' : lockModeOf(database)}\` in a transaction.`;
+  return `${advice}. If it is the only write, use ${isChecked ? '`inc:` with the check in `where`' : '`update_all` with `inc:`'}.`;
 }
 
 function formatFieldList(fields: readonly string[]): string {

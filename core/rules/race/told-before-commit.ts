@@ -7,8 +7,6 @@ import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
 import { mayHavePreCommitEffect, outermostCallsIn, type PreCommitEffect, preCommitEffectsIn, rowWriteSearch } from './analysis/commits';
 import { findSubscriberQuery } from './analysis/listeners';
-import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
-import { scopeAround } from './edits/locking/scope';
 
 const messages: Readonly<Record<PreCommitEffect['kind'], string>> = {
   'answered in transaction':
@@ -31,9 +29,8 @@ export default {
   *check(file, { project }) {
     const seen = new Set<number>();
     const code = codeAround(file, project);
-    const all = preCommitEffectsIn(file, project);
-    for (const early of all) {
-      const { kind, at, does, body, write } = early;
+    for (const early of preCommitEffectsIn(file, project)) {
+      const { kind, at, does, body } = early;
       if (seen.has(at.id)) continue;
       seen.add(at.id);
       const told = kind === 'told in transaction' ? does : undefined;
@@ -41,20 +38,13 @@ export default {
       const needsReader = told && (!message?.onlyNames || (project && isApplication(project) && message.constant?.startsWith(':')));
       const reader = needsReader && findSubscriberQuery(code, file, told, at.args.find((arg) => arg.kind === 'atom')?.value);
       const where = told ? 'The message is sent here.' : 'The cache is cleared here.';
-      const together = [...new Set(all.filter((each) => each.body === body).map((each) => each.at))];
       yield {
         range: at.range,
-        // Group the findings by transaction, since one edit moves all its early calls.
+        // Report each transaction once.
         ...(body && { about: `${kind} ${body.id}` }),
         ...(needsReader && !reader && { silencedBy: { message: 'No clause that matches it reads the database.', range: at.range } }),
         ...(((told && !message?.onlyNames) || !isHarmLikely(code, file, early)) && { severity: 'info' as const }),
         message: messages[kind],
-        suggestions: () =>
-          body
-            ? afterCommitSuggestions(scopeAround(file, project), file, body, together)
-            : write
-              ? afterWriteSuggestions(code, file, at, write)
-              : [],
         related: [
           ...(does && !isSiteOfCall(does, at) ? [{ message: where, ...placeOf(does) }] : []),
           ...(reader ? [{ message: 'A subscriber reads the database here.', ...placeOf(reader) }] : []),

@@ -1,12 +1,14 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import type { FileFacts } from '../../elixir/facts';
-import { isAlias } from '../../elixir/ir';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { type FileFacts, parentOf } from '../../elixir/facts';
+import { children, type Expr, isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
+import { childrenIn } from '../../project/children';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
@@ -81,11 +83,23 @@ function ignoredOptionSuggestions(file: FileFacts, name: string, range: Range, u
   return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }
 
-/** Reports each use of the old name `Horde.Supervisor`: in calls, child specs and `use`. */
+/** Whether the alias is a child's module, or the first of `module, :function, arguments`. Any other may be the name of a process. */
+function isUsedAsModule(file: FileFacts, alias: Expr): boolean {
+  const parent = parentOf(file, alias);
+  const parts = parent ? children(parent) : [];
+  const [next, third] = parts.slice(parts.indexOf(alias) + 1).map((e) => definitionOf(file, e));
+  const isTuple = parent?.kind === 'tuple' && parts[0] === alias;
+  const isApplied = isTuple || (parent?.kind === 'call' && /^(?:Kernel\.apply|:e?rpc\.\w+)$/.test(`${parent.module}.${parent.name}`));
+  if (isApplied && next?.kind === 'atom' && third) return true;
+  const { start } = (isTuple ? parent : alias).range;
+  return (isTuple && next?.kind === 'list') || childrenIn(file).some(({ range }) => range.start === start);
+}
+
+/** Reports each use of the old module `Horde.Supervisor`: in calls, child specs and `use`. */
 function* checkOldSupervisorName(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;
-  const places: Range[] = file.exprs.filter((e) => isAlias(e, old)).map((e) => e.range);
+  const places: Range[] = file.exprs.filter((e) => isAlias(e, old) && isUsedAsModule(file, e)).map((e) => e.range);
   const calls = [...file.calls.values()].flat().filter((call) => call.module === old && !call.local && !call.applied);
   places.push(...calls.map(({ callee, name }) => ({ start: callee.start, end: callee.end - name.length - 1 })));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);

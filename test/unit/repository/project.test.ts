@@ -45,7 +45,7 @@ const allowedLibrariesByFile: Readonly<Record<string, string>> = {
   'lost-update': 'Cachex ConCache CubDB Nebulex :ra',
   'ecto-|row-increment|upsert': 'Ecto Decimal',
   'crdt-|neighbours': 'DeltaCrdt',
-  'repo|row-|lookup-filters|migration|commits|schemas|advisory-|locking/': 'Ecto',
+  'repo|row-|migration|commits|schemas|advisory-|locking/': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
 };
 

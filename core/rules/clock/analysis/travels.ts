@@ -2,6 +2,7 @@ import { defineForwardFlow } from '../../../analysis/solver/flow-onward';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { calledFunction } from '../../../analysis/values/data-flow';
 import { functionsNamedBy, isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { isMatchedOrOperand } from '../../../analysis/values/result-branches';
@@ -111,12 +112,23 @@ const remoteFunctionsIn = (file: FileFacts) =>
 
 const sinkCallsIn = onceFor((file: FileFacts) => new Set<Expr>(sinksIn(file).map(({ call }) => call)));
 
+/** Functions that serialise a value, or send it to a client. Controllers, channels and LiveViews import theirs. */
+const outputFunctionPattern =
+  /^(?:encode\w*|term_to_(?:binary|iovec)|pack|json|text|html|render|send_resp|resp|chunk|put_(?:session|resp_\w+)|push(?:_event)?|reply|broadcast\w*|sign|encrypt|publish|produce)!?$/;
+
+const isOutput = (file: FileFacts, call: Call): boolean =>
+  sinkCallsIn(file).has(call) ||
+  hasAnyEffect(call, 'encodes', 'asks another system', 'inserts job', 'sends mail') ||
+  /^(?:File|:file|:gen_tcp|:gen_udp|:ssl)\./.test(calledName(call)) ||
+  (outputFunctionPattern.test(call.name) && call.module !== 'GenServer' && !calledFunction(file, call));
+
 const traceOutOfVm = defineForwardFlow<Place>('times that leave the VM', {
-  stopAt: (file, by) => sinkCallsIn(file).has(by),
-  to(file, { by }) {
-    const isLeaving =
-      by.kind === 'call' && (sinkCallsIn(file).has(by) || hasAnyEffect(by, 'encodes') || calledName(by) === ':erlang.term_to_binary');
-    return isLeaving ? { path: file.path, range: by.callee } : undefined;
+  stopAt: (file, by) => by.kind === 'call' && isOutput(file, by),
+  to(file, { by, kind, path }) {
+    if (by.kind === 'call' && isOutput(file, by)) return { path: file.path, range: by.callee };
+    // A channel's reply is the second element of its result.
+    const isReply = kind === 'returned' && path[0]?.startsWith('1/3') && functionClauseOf(file, by)?.def.name === 'handle_in';
+    return isReply ? { path: file.path, range: by.range } : undefined;
   },
 });
 

@@ -1,16 +1,16 @@
 /** Edits that switch a difference of two wall-clock readings to monotonic time. */
 
-import { bindingOf, boundTo, usesOf } from '../../../analysis/values/bindings';
+import { bindingOf, boundTo, usesOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement } from '../../../analysis/values/result-branches';
-import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { enclosing, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr } from '../../../elixir/ir';
 import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt } from '../../../text/positions';
-import { differencesIn, isWallElapsed, type TimeOperation } from '../analysis/clocks';
+import { differencesIn, isWallElapsed, readingOf, type TimeOperation } from '../analysis/clocks';
 import { traceOf, wallReadingIn } from '../analysis/time-flow';
 import { findCrossNodeUse } from '../analysis/travels';
 import { switchWritersAndReaders } from './monotonic';
@@ -35,9 +35,25 @@ export function useMonotonicTime(file: FileFacts, start: TimeOperation): Fix | u
       }
     }
   }
+  if (![...differences].every((each) => readsOneClock(file, each))) return undefined;
   const rewrite = new MonotonicRewrite(file, [...differences], []);
   for (const reading of readings) rewrite.set(reading, rewrite.clock(reading));
   return rewrite.isComplete ? { title: 'Measure with System.monotonic_time', edits: rewrite.edits() } : undefined;
+}
+
+/**
+ * Whether both readings are known to be of the same clock. The VM's clock minus the operating system's is their drift, and a closure that
+ * captures a reading may run on another node.
+ */
+function readsOneClock(file: FileFacts, { left, right }: TimeOperation): boolean {
+  const readings = [left, right].flatMap((side) => readingOf(file, side) ?? []);
+  const isOfVm = (reading: Call): boolean => /^(?:System\.system_time|:erlang\.\w+)$/.test(calledName(reading));
+  const isCaptured = (value: Expr): boolean => {
+    const parent = parentOf(file, value);
+    const uses = parent?.kind === 'match' ? usesOfPattern(file, parent.pattern) : [];
+    return uses.some((use) => enclosing(file, use, 'fn') !== enclosing(file, value, 'fn') || isCaptured(use));
+  };
+  return new Set(readings.map(isOfVm)).size < 2 && !readings.some(isCaptured);
 }
 
 /** Maps both operands of each wall-clock difference to that difference. */
@@ -47,6 +63,7 @@ const differenceByOperand = onceFor((file: FileFacts) => {
 });
 
 export function elapsedSuggestions(file: FileFacts, difference: TimeOperation, project: ProjectFacts | undefined): readonly Suggestion[] {
+  if (!readsOneClock(file, difference)) return [];
   const isLocal = !findCrossNodeUse(file, difference.expr, traceOf(file, difference.right), project);
   const suggestion = (isLocal ? switchWritersAndReaders(file, difference, project) : undefined) ?? addMonotonicReading(file, difference);
   return suggestion ? [suggestion] : [];

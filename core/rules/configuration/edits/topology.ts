@@ -101,11 +101,10 @@ export function suggestRemoveKey(file: FileFacts, entry: Expr): readonly Suggest
   );
 }
 
-export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: string, isKnown: boolean): Fix | undefined {
+export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: string): Fix | undefined {
   const written = textOf(file, key.expr.range);
   if (expr.kind !== 'pair' || !/^:?\w+:?$/.test(written)) return undefined;
-  const fix = { title: `Rename it to ${meant}`, edits: [replace(key.expr.range, written.replace(name, meant))] };
-  return isKnown ? fix : { ...fix, safety: 'unsafe' };
+  return { title: `Rename it to ${meant}`, edits: [replace(key.expr.range, written.replace(name, meant))] };
 }
 
 /** Moves a sibling key of `config:` into `config:`, under the name that the strategy reads. */

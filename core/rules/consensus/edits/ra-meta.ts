@@ -1,12 +1,14 @@
 /** Replaces nondeterministic calls in a `:ra` machine with a replicated value: a field of `meta`, or a new part of the command. */
 
 import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
+import { bindingCreatedBy } from '../../../analysis/values/bindings';
 import { areAllCallsKnown, callingClausesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { hasSpec } from '../../../elixir/declarations';
 import {
   callsTo,
   enclosing,
+  exprsIn,
   type FileFacts,
   type FunctionClause,
   functionClauseOf,
@@ -106,6 +108,9 @@ function passMeta(
     isApplyClause(clause) ? metaOf(clause).name : freshName(file, clause.clause.body, 'meta');
   const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
   if (needing.some((clause) => isApplyClause(clause) && clause.def.module !== machine)) return undefined;
+  if (needing.some((clause) => isApplyClause(clause) && bindsTwice(file, clause, nameIn(clause)))) return undefined;
+  // A `meta` that the module makes up for a call of its own lacks the fields that `:ra` sets.
+  if (callsTo(file, [`${machine.name}.apply/3`]).some(({ args }) => args[0]?.kind !== 'variable')) return undefined;
   const edits = needing.filter(isApplyClause).flatMap((clause) => metaOf(clause).edits);
   for (const def of new Set(needing.filter((clause) => !isApplyClause(clause)).map(({ def }) => def))) {
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
@@ -122,6 +127,9 @@ function passMeta(
   }
   return { edits, nameAt };
 }
+
+const bindsTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
+  exprsIn(file, clause).filter((e) => bindingCreatedBy(file, e)?.name === name).length > 1;
 
 /** Appends a parameter or argument after `last`, or after the function name if there is none yet. */
 function appendArgumentEdit(file: FileFacts, nameEnd: number, last: Expr | undefined, code: string): TextEdit {

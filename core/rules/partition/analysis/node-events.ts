@@ -1,7 +1,10 @@
 /** Subscriptions to node events, and the patterns that receive them. */
 
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { argumentsPassedTo, definitionOf } from '../../../analysis/values/data-flow';
 import { wholePatterns } from '../../../analysis/values/pattern-matching';
-import { exprsIn, type FileFacts, type ModuleDef, ownCallsTo } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, type ModuleDef, ownCallsTo, parentOf } from '../../../elixir/facts';
 import { type Call, type Clause, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { functionsWithEffect } from '../../../libraries/functions';
 
@@ -56,3 +59,31 @@ export function eventPatternsOf(file: FileFacts, module: ModuleDef): readonly Ev
     }),
   );
 }
+
+/** Whether the pattern is matched against a message as the process received it, and not against a request or a tuple of its own. */
+export function matchesMessage(file: FileFacts, { tuple, clause }: EventPattern): boolean {
+  const [owner, parent] = [file.owners.get(clause.id), parentOf(file, clause)];
+  const index = clause.patterns.findIndex((pattern) => wholePatterns(pattern).includes(tuple));
+  if (owner) return getsMessage(file, owner, index);
+  return parent?.kind === 'receive' || (parent?.kind === 'case' && isMessage(file, parent.subject));
+}
+
+function getsMessage(file: FileFacts, { def, clause }: FunctionClause, index: number, hops = 3): boolean {
+  // `:gen_statem` passes the type of the event first.
+  if (index === 0 ? def.name === 'handle_info' : index === 1 && isAtom(clause.patterns[0], 'info')) return true;
+  const passed = hops > 0 ? argumentsPassedTo(file, def, index) : [];
+  return passed.length > 0 && passed.every((e) => isMessage(file, e, hops - 1));
+}
+
+function isMessage(file: FileFacts, e: Expr, hops?: number): boolean {
+  const source = bindingOf(file, definitionOf(file, e))?.source;
+  if (source?.from !== 'message' && source?.from !== 'parameter') return false;
+  return source.path.length === 0 && (source.from === 'message' || getsMessage(file, source.clause, source.index, hops));
+}
+
+/** Whether the module builds a tuple that the pattern may match, as in `send(self(), {:nodeup, node})`. */
+export const buildsEvent = (file: FileFacts, module: ModuleDef, { event, size }: EventPattern): boolean =>
+  exprsIn(file, module).some((e) => {
+    if (e.kind !== 'tuple' || e.items.length !== size || patternIds(file).has(e.id)) return false;
+    return tagOf(e) === event || (e.items[0]?.kind === 'variable' && parentOf(file, e)?.kind === 'call');
+  });

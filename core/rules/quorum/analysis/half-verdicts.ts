@@ -2,7 +2,7 @@
 
 import { alwaysRequires, halfThresholdOf } from '../../../analysis/nodes/quorum';
 import type { HalfThreshold } from '../../../analysis/nodes/quorum-comparison';
-import { includesOwnVote, isNamedAsOthers, type QuorumCount } from '../../../analysis/nodes/quorum-count';
+import { countsOverOthers, includesOwnVote, isNamedAsOthers, type QuorumCount } from '../../../analysis/nodes/quorum-count';
 import { wordsOfExprs } from '../../../analysis/values/name-words';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
@@ -30,7 +30,8 @@ export function judgeCount(file: FileFacts, half: HalfThreshold, count: QuorumCo
   if (count.blocks) return 'blocks';
   const hasOwnVote = includesOwnVote(file, half, count);
   if (hasOwnVote !== undefined) return hasOwnVote ? 'too few' : 'without own vote';
-  return isMajorityMinusOne(file, half) || isNamedAsOthers([...count.words, ...wordsOfExprs(...half.through)]) ? 'presumed' : 'too few';
+  const isNamed = isNamedAsOthers([...count.words, ...wordsOfExprs(...half.through)]) || countsOverOthers(file, half, count);
+  return isMajorityMinusOne(file, half) || isNamed ? 'presumed' : 'too few';
 }
 
 export const isMajorityMinusOne = (file: FileFacts, { decremented }: HalfThreshold): boolean =>

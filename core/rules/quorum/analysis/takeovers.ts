@@ -269,7 +269,7 @@ const silenceWordPattern = /^(?:seen|heard|contact|missed|misses|failures|silenc
 const absenceAtomPattern = /^(?:nil|undefined|pang|error|noproc|timeout|nodedown|badrpc|down|dead|unreachable|exit)$/;
 
 /** Whether the condition evaluating to `holds` means that the leader is gone, or that no higher-ranked node is visible. */
-function impliesLeaderGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
+export function impliesLeaderGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
   if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return impliesLeaderGone(file, e.operand, !holds, hops);
   if (e.kind === 'binary') {
     if (/^(?:and|or|&&|\|\|)$/.test(e.operator))

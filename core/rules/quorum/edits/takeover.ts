@@ -18,6 +18,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isThisNode, leadershipClaimsIn } from '../analysis/claims';
 import { electsAmongSubset, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
+import { hasOtherCondition } from '../analysis/eligibility';
 import type { QuorumGuardedClaim } from '../analysis/step-downs';
 import {
   bodyAround,
@@ -67,7 +68,9 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   const isDecided = ({ site }: Takeover) => isDecidedByRank(file, site) || isDecidedByGlobalName(file, site, clause.def.module, project);
   if (takeovers.every(isDecided)) return quorumGuardSuggestions(file, clause, takeovers, size, false);
   const mayBreakTie = !ranksNodes(file, takeovers) && mayElectByNodeName(file, clause.def.module, project);
-  return mayBreakTie ? quorumGuardSuggestions(file, clause, takeovers, size, true) : [];
+  return mayBreakTie && !takeovers.some((each) => hasOtherCondition(file, each))
+    ? quorumGuardSuggestions(file, clause, takeovers, size, true)
+    : [];
 }
 
 /** Whether a branch beside a takeover also makes this node the leader, and would do so without a majority. */
@@ -207,6 +210,7 @@ function electionSuggestions(
   // Do not add a second election if the nodes already rank themselves: the two could disagree.
   const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
   if (hasProtocol || !mayElectByNodeName(file, module, project)) return [];
+  if (takeovers.some((each) => hasOtherCondition(file, each, existing))) return [];
   const size = electorateSizeAt(file, takeover.site, project);
   const election = size && generateElection(file, module, takeover.site, size, hasTimeout);
   const stepDown = election && stepDownOf(file, module, takeover, election, hasTimeout);

@@ -33,6 +33,9 @@ import { requestOf } from './state-requests';
 import { updateCounterSuggestion } from './update-counter';
 import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
+export const updatesOverlapping = (update: LostUpdate, all: readonly LostUpdate[]): readonly LostUpdate[] =>
+  all.filter(({ read, write }) => read.call.id < update.write.call.id && update.read.call.id < write.call.id);
+
 /**
  * Returns the suggestions for `update`. `all` holds the file's lost updates: overlapping ones, as in a transfer between two keys, must
  * share one lock.
@@ -44,8 +47,7 @@ export function lostUpdateSuggestions(
   all: readonly LostUpdate[],
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
-  const overlaps = ({ read, write }: LostUpdate) => read.call.id < update.write.call.id && update.read.call.id < write.call.id;
-  const together = all.filter(overlaps);
+  const together = updatesOverlapping(update, all);
   const section = criticalStatementsOf(
     file,
     together.flatMap(({ read, write }) => [read.call, write.call]),

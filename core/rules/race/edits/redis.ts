@@ -1,21 +1,13 @@
-/** Suggestions for Redis: `INCRBY` for a counter, and a compare-and-set script for other values. */
-
-import { bindingsUsedOutside, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { branchesOf, dependsOn } from '../../../analysis/values/data-flow';
-import { isStatement, statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
-import { callsBelow, containsKind, type Expr, statementsOf } from '../../../elixir/ir';
+import type { Expr } from '../../../elixir/ir';
 import { isSigil, replace } from '../../../lint/edits/basic';
-import { codeOf, codeRangeOf, elixir, losesComment, removeWithSpaceAfter, replaceCode, spanOf } from '../../../lint/edits/code';
+import { codeOf, codeRangeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { contains } from '../../../text/positions';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
-import { additionOf, type Increment, incrementSuggestion } from './increment';
-import { oldValueCode } from './update-counter';
+import { type Increment, incrementSuggestion } from './increment';
 import type { LostUpdateContext } from './update-function';
 
 export function redisSuggestion(subject: LostUpdateContext): Suggestion | undefined {
@@ -87,50 +79,5 @@ function redisIncrementSuggestion(subject: LostUpdateContext, commands: CounterC
     const code = !isResultUsed ? [bound, ...expiry] : raises ? [bound, ...expiry, '"OK"'] : [`with ${steps} do\n  {:ok, "OK"}\nend`];
     return isHash && isResultUsed ? undefined : { title, command: raises || expiry[0] ? undefined : command, code: code.join('\n') };
   };
-  return incrementSuggestion(subject, plain) ?? incrementThenUndoSuggestion(subject, commands);
-}
-
-/**
- * For a write guarded by an `if`, suggests incrementing first, so that each caller checks a different total, and undoing the increment if
- * the check fails.
- */
-function incrementThenUndoSuggestion(
-  { file, update, section: { statements, exports } }: LostUpdateContext,
-  commands: CounterCommands,
-): Suggestion | undefined {
-  const [{ read, write }, { raises, add, expiry }] = [update, commands];
-  const [addition, steps, choice] = [additionOf(file, update), statements.slice(0, -1), statements.at(-1)];
-  const written = statementOf(file, write.call);
-  const [accepted, refused] = choice?.kind === 'if' ? [...branchesOf(choice)].sort((e) => (contains(e.range, written.range) ? -1 : 1)) : [];
-  if (!addition || !choice || !accepted || !refused || !steps[0] || exports[0] || !statementsOf(accepted).includes(written))
-    return undefined;
-  const range = spanOf(steps);
-  const isStep = (e: Expr): boolean => e.kind === 'match' && dependsOn(file, e.value, read.call);
-  const isFixed = !containsKind(addition.by, 'call') && !usesVariableBoundIn(file, addition.by, spanOf(statements));
-  const isDropped =
-    statementConsistsOf(written, write.call) && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
-  const isAlone = callsBelow(choice).every(
-    (call) => call === write.call || !redisCommandOf(file, call) || call.module !== write.call.module,
-  );
-  const [refusal] = statementsOf(refused);
-  if (!refusal || !steps.every(isStep) || !isFixed || !isDropped || !isAlone || losesComment(file, range)) return undefined;
-  const used = bindingsUsedOutside(file, steps, range, written.range).map((binding) => usesOf(file, binding)[0]);
-  const [sum, old] = [used.find(addition.isSum)?.name, used.find(addition.isOld)?.name];
-  if (used.some((use) => use?.name !== sum && use?.name !== old)) return undefined;
-  const [{ title, command }, total] = [add(addition.subtracts, addition.amount), sum ?? freshName(file, write.call, 'count')];
-  const counting = [
-    `${raises ? total : `{:ok, ${total}}`} = ${command}`,
-    ...(old ? [`${old} = ${oldValueCode(file, total, addition)}`] : []),
-  ];
-  const edits = [
-    replaceCode(file, range, counting.join('\n')),
-    expiry[0] ? replaceCode(file, written.range, expiry[0]) : removeWithSpaceAfter(file, written.range),
-    insertBefore(file, refusal, add(!addition.subtracts, addition.amount).command),
-  ];
-  return {
-    title: `${title}, and undo it on a refusal`,
-    caveat: 'Other readers can briefly see a number beyond the limit.',
-    class: 'fix',
-    edits,
-  };
+  return incrementSuggestion(subject, plain);
 }

@@ -38,8 +38,6 @@ import { databaseOf, type LockMode, lockModeOf } from '../analysis/repos';
 import { fieldOf } from '../analysis/row-checks';
 import { maySetFieldInMemory } from '../analysis/row-history';
 import { fieldUpdates } from '../analysis/row-updates';
-import type { Flag } from '../analysis/stale-flags';
-import { isRowsKey } from '../analysis/stale-rows';
 import { schemaOfRow } from './ecto-query';
 import { hasEffect, hasExternalEffect, isTransaction, transactionAround } from './locking/effects';
 import { risksOf, slowCallIn } from './locking/hazards';
@@ -126,16 +124,6 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const edits = [...(inQuery?.directives ?? []), ...built.edits, ...(reload?.edits ?? [])];
   const trusted = read || !usesEctoRepo(scene, module) ? [repo] : [];
   return relyingOnEcto(scene, file, trusted, suggestFix(caveat ? { title, caveat } : title, ...edits));
-}
-
-/** Whether the lock covers a flag: it is tested on the locked row, and `setter` sets it before the lock is released. */
-export function locksFlag(file: FileFacts, project: ProjectFacts | undefined, given: RowUse, { field, test }: Flag, setter: Call): boolean {
-  const use = withNamedAssign(file, given);
-  const { row, update, read } = use;
-  if (isRowsKey(field) || file.byId[test.id] !== test || !usesVariable(file, test, row)) return false;
-  if (!read) return setter === update && fieldsInConflict(file, project, use).includes(field);
-  const section = criticalStatementsOf(file, [read, update]);
-  return section !== undefined && file.byId[setter.id] === setter && contains(section.range, setter.range);
 }
 
 const usesVariable = (file: FileFacts, e: Expr, variable: Expr): boolean =>

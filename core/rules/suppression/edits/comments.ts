@@ -7,11 +7,9 @@ export function replacementFix(range: Range, newText: string): Fix {
   return { title: `Replace with ${newText}`, safety: 'unsafe', edits: [{ range, newText }] };
 }
 
-/**
- * Removes the rule's id from the comment. Removes the whole comment if each of its rules is unused, or unknown with no likely correction.
- */
+/** Removes the rule's id from the comment. Removes the whole comment if that is its only id, or if all its rules are unused. */
 export function removeRuleFix(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
-  if (suppression.rules.every(({ effect, nearest }) => effect === 'unused' || (effect === 'unknown rule' && nearest === undefined))) {
+  if (suppression.rules.every((each) => each === rule || (each.effect === 'unused' && rule.effect === 'unused'))) {
     return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
   }
   const index = suppression.rules.indexOf(rule);

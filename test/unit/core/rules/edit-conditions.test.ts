@@ -109,7 +109,6 @@ const incrementFor = (body: string) =>
     'repo-read-modify-write',
     `defmodule Shop do\nimport Ecto.Query\ndef credit(id, code) do\n${body}\nend\nend`,
     `defmodule Payments do
-      def open(code), do: Repo.get_by(Payment, code: code, phase: 1)
       def find(code), do: Repo.get_by(Payment, code: code)
       def close(payment), do: ${set('code: nil')}
     end`,
@@ -118,23 +117,14 @@ const incrementFor = (body: string) =>
 testEach('the increment', incrementFor, {
   offered: {
     'a lookup by key': behind('Repo.get(Payment, code)'),
-    'a lookup by a column that stays': behind('Repo.get_by(Payment, code: code)', set('seen: true')),
-    'a column that is only called state': behind('Repo.get_by(Payment, state: code)'),
-    'a lookup in another module': behind('Payments.find(code)', 'Repo.insert!(%Entry{code: code})'),
+    'a lookup in another module': behind('Payments.find(code)'),
   },
   withheld: {
+    'a lookup and an insert': behind('Payments.find(code)', 'Repo.insert!(%Entry{code: code})'),
     'a lookup by a constant': behind('Repo.get_by(Payment, code: code, credited: false)', set('credited: true')),
-    'a query for a missing time': behind('Repo.one(from p in Payment, where: p.code == ^code and is_nil(p.paid_at))'),
-    'a constant in another module': behind('Payments.open(code)'),
     'a column that another module clears': behind('Payments.find(code)', 'Payments.close(payment)'),
     'a row that is deleted': behind('Repo.get(Payment, code)', 'Repo.delete!(payment)'),
     'a lookup that raises': `payment = Repo.get_by!(Payment, code: code, phase: 1)\n${credit}\n${set('phase: 2')}`,
-    'a lookup that finds nothing': `case Repo.get_by(Payment, code: code) do\nnil ->\n${credit}\n_ -> :ok\nend`,
-    'a negated lookup': `unless Repo.get_by(Payment, code: code) do\n${credit}\nend`,
-    'a checked balance behind a lookup': `if Payments.open(code) do
-      account = Repo.get!(Account, id)
-      if account.balance >= 1, do: account |> Ecto.Changeset.change(balance: account.balance - 1) |> Repo.update!()
-    end`,
   },
 });
 

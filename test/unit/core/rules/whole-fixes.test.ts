@@ -32,30 +32,25 @@ test('accepting :already_started is a fix only if the loser repeats no setup', (
   assert.deepEqual(classesWith(`${deposit}; pid`, 'pid'), ['lab']);
 });
 
-test('a lock or an increment is not offered to users if the deciding check stays outside', () => {
-  const classesAfter = (check: string) => {
-    const code = `
-      def finish(id), do: if(${check}, do: next_round(id), else: :waiting)
-
-      def next_round(id) do
-        match = Repo.get!(Match, id)
-        match |> Ecto.Changeset.change(round: match.round + 1) |> Repo.update()
-      end`;
-    const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Matches', code));
-    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
-  };
-  for (const check of ['Repo.get!(Match, id).phase == :done', 'Repo.aggregate(Answers.of(id), :count) == 2'])
-    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
-  for (const check of ['Repo.get_by(Turn, id: id, state: :open)', 'Turn |> where([t], t.status == "pending") |> Repo.one()'])
-    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
-  assert.deepEqual(classesAfter('Repo.get!(Match, id).org_id == Repo.get!(Player, id).org_id'), ['lab', 'lab']);
-  for (const check of ['id > 0', 'Repo.get(Match, id)']) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
+test('the edits for a store are left to the lab if the step writes anything else', () => {
+  const classesWith = (update: string, other: string) =>
+    findingsOf('kv-get-then-put', moduleFile('Depot.Credit', `def add(key) do\n${update}\n${other}\nend`)).map(
+      ({ suggestions }) => suggestions?.()[0]?.class,
+    );
+  for (const [update, offered] of [
+    ['n = String.to_integer(Redix.command!(:r, ["GET", key]))\nRedix.command!(:r, ["SET", key, n + 1])', 'fix'],
+    ['n = Storage.get(key)\nStorage.put(key, n + 1)', 'template'],
+  ] as const) {
+    assert.deepEqual(classesWith(update, 'Logger.info(key)'), [offered]);
+    for (const other of ['Redix.command!(:r, ["SADD", "seen", key])', 'Receipts.note(key)'])
+      assert.deepEqual(classesWith(update, other), ['lab'], other);
+  }
 });
 
 test('a lock is offered for a debit whose changeset checks the balance again', () => {
-  const classesWith = (operator: string, validated: string, check = 'Repo.get!(Wallet, id).balance >= price') => {
+  const classesWith = (operator: string, validated: string) => {
     const code = `
-      def buy(id, price), do: if(${check}, do: book(id, price))
+      def buy(id, price), do: if(Repo.get!(Wallet, id).balance >= price, do: book(id, price))
 
       def book(id, price) do
         wallet = Repo.get!(Wallet, id)
@@ -73,7 +68,6 @@ test('a lock is offered for a debit whose changeset checks the balance again', (
   assert.deepEqual(classesWith('-', 'balance'), ['fix']);
   assert.deepEqual(classesWith('+', 'balance'), ['lab']);
   assert.deepEqual(classesWith('-', 'limit'), ['lab']);
-  assert.deepEqual(classesWith('-', 'balance', 'Repo.exists?(Invoice.unpaid(id))'), ['lab']);
 });
 
 const suggestionCounts = (rule: string, code: string): readonly number[] =>

@@ -8,8 +8,7 @@ defmodule Proofs.Application do
       {Cluster.Supervisor, [[], [name: Proofs.Cluster]]},
       Proofs.Repo,
       {Redix, name: :redis, host: "127.0.0.1", port: port, sync_connect: true},
-      Supervisor.child_spec({ConCache, name: :plans, ttl_check_interval: false}, id: :plans),
-      Supervisor.child_spec({ConCache, name: :posts, ttl_check_interval: false}, id: :posts)
+      {ConCache, name: :plans, ttl_check_interval: false}
     ]
 
     Supervisor.start_link(children, strategy: :one_for_one)

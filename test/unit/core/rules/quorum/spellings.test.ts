@@ -343,7 +343,9 @@ for (const [id, cases] of Object.entries(spellings)) {
         : resultsOfSuggestions(finding, {}, text).map(({ files }) => files[path] ?? '');
       // These handlers are in no `GenServer`, so an edit could not make them step down.
       const isHandler = id === 'election-without-quorum' && /def handle_|receive do|:next_state/.test(code) && !code.includes(':global.');
-      assert.equal(results.length > 0 && results.every(Boolean), !isHandler, 'whether it has an edit');
+      // If the lowest node is paused, a tie-break would let nobody take over.
+      const hasOtherCondition = code.includes('state.paused');
+      assert.equal(results.length > 0 && results.every(Boolean), !isHandler && !hasOtherCondition, 'whether it has an edit');
       for (const fixed of [...results, moduleOf(code, '$2')]) {
         assert.deepEqual(
           // The samples have no step-down code, so ignore that rule.

@@ -125,10 +125,7 @@ test('no edit is offered behind a stale flag that another write sets', () => {
 });
 
 test('a flag that the step does not set withholds no edit', () => {
-  const other = '{:ok, _} = Members.update_member(member, %{active: true})';
-  for (const behind of flagTests)
-    for (const step of [addBare, `${addBare}\n${other}`, `${addBare}\nsend(self(), %{welcomed: true})`])
-      assert.notDeepEqual(editsOf(fromAssigns(behind(step))), [], behind(step));
+  for (const behind of flagTests) assert.notDeepEqual(editsOf(fromAssigns(behind(addBare))), [], behind(addBare));
 });
 
 test('a flag that only another branch sets withholds no edit, as with a count of failed attempts', () => {
@@ -160,191 +157,75 @@ test('the flag may choose the amount', () => {
     const update = (more: string) => `credits = ${amount}\n{:ok, _} = Members.update_member(member, %{credits: credits${more}})`;
     assert.deepEqual(editsOf(fromAssigns(`${update('')}\n${mark}`)), [], amount);
     assert.notDeepEqual(editsOf(fromAssigns(update(''))), [], amount);
-    assert.match(editsOf(fromAssigns(update(', welcomed: true')))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)/, amount);
+    assert.deepEqual(editsOf(fromAssigns(update(', welcomed: true'))), [], amount);
   }
 });
 
-test('the amount may come from a field that the step resets, or from a helper that tests a flag', () => {
-  const update = (amount: string, more = '') => `{:ok, _} = Members.update_member(member, %{credits: member.credits + ${amount}${more}})`;
-  const reset = 'Members.update_member(member, %{pending: 0})';
-  assert.deepEqual(editsOf(fromAssigns(`${update('member.pending')}\n${reset}`)), []);
-  assert.notDeepEqual(editsOf(fromAssigns(update('member.pending'))), []);
-  assert.notDeepEqual(editsOf(fromAssigns(update('1', ', visits: member.visits + 1'))), []);
-  for (const bonus of [
-    'defp bonus(m), do: if(m.welcomed, do: 0, else: 10)',
-    'defp bonus(%{welcomed: false}), do: 10\ndefp bonus(_), do: 0',
-  ]) {
-    const code = (rest: string) => event(`member = socket.assigns.member\n${update('bonus(member)')}\n${rest}`, bonus);
-    assert.deepEqual(editsOf(code(mark)), [], bonus);
-    assert.notDeepEqual(editsOf(code('')), [], bonus);
-  }
+/** The kinds of edit that are offered, in their order. */
+const curesOf = (functions: string): string =>
+  editsOf(functions)
+    .map((edited) => (edited.includes('inc: [') ? 'inc' : edited.includes('lock_row!') ? 'reload' : 'lock'))
+    .join(' ');
+
+const step = (before: string, after = '', more = '') =>
+  `def grant(id) do\n${before}\nmember = Repo.get!(Member, id)\n${addBare}\n${after}\nend\n${more}`;
+
+test('calls that only compute, log or read leave every edit', () => {
+  for (const call of ['Logger.info("#{id}")', 'Repo.get!(Shop.Plan, id)', ':ets.lookup(:plans, id)', 'Redix.command!(:redix, ["GET", id])'])
+    assert.equal(curesOf(step(call)), 'inc lock', call);
 });
 
-test('the flag may choose the rows', () => {
-  const grant = '{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})';
-  const loops = (filter: string) => [
-    event(`socket.assigns.members |> ${filter} |> Enum.each(fn member ->\n${grant}\nend)`),
-    event(`socket.assigns.members |> ${filter} |> Enum.each(&grant/1)`, `defp grant(member) do\n${grant}\nend`),
-  ];
-  for (const code of ['Enum.reject(& &1.welcomed)', 'Enum.filter(&Member.new?/1)'].flatMap(loops))
-    assert.deepEqual(editsOf(code), [], code);
-  for (const code of loops('Enum.filter(& &1.active)')) assert.notDeepEqual(editsOf(code), [], code);
-});
-
-test('the flag may have been copied into an assign', () => {
-  const mount = (value: string) => `def mount(%{"id" => id}, _, socket) do
-    member = Members.get_member!(id)
-    {:ok, assign(socket, member: member, open: ${value})}
-  end`;
-  const step = `if socket.assigns.open do\n${add}\n${mark}\nend`;
-  assert.deepEqual(editsOf(fromAssigns(step, mount('not member.welcomed'))), []);
-  assert.notDeepEqual(editsOf(fromAssigns(step, mount('member.active'))), []);
-});
-
-test('no edit is offered behind a row that was loaded earlier, and that the step deletes', () => {
-  const voucher = (body: string, more = '') => fromAssigns(`voucher = socket.assigns.voucher\n${body}`, more);
-  for (const step of [add, addBare])
-    for (const code of [
-      voucher(`if voucher do\n${step}\nRepo.delete!(voucher)\nend`),
-      voucher(`if voucher.member_id == member.id do\n${step}\nRepo.delete!(voucher)\nend`),
-      voucher(`if voucher.valid do\n${step}\nRepo.delete_all(from(c in Shop.Coupon, where: c.id == ^voucher.id))\nend`),
-      voucher(`with %Shop.Coupon{} <- voucher do\n${step}\nspend(socket)\nend`, 'defp spend(s), do: Repo.delete(s.assigns.voucher)'),
-      voucher('if voucher, do: redeem(member, voucher)', `defp redeem(member, v) do\n${step}\nRepo.delete(v)\nend`),
-      `def redeem(member, %Shop.Coupon{} = v) do\n${step}\nRepo.delete(v)\nend\ndef redeem(_, nil), do: :error\n${voucher('redeem(member, voucher)')}`,
-      voucher('redeem(member, voucher)\nRepo.delete(voucher)', `defp redeem(member, v) do\nif v do\n${step}\nend\nend`),
-      fromAssigns(`%{all: all} = socket.assigns\nif all != [] do\n${step}\nEnum.each(all, &Repo.delete/1)\nend`),
-      fromAssigns(`%{all: all} = socket.assigns\nif all != [] do\n${step}\nEnum.each(all, &Repo.delete(&1))\nend`),
-      fromGetter(`v = socket.assigns.voucher\nif v.member_id == member.id do\n${step}\nRepo.delete!(v)\nend`),
-    ]) {
-      assert.deepEqual(editsOf(code), [], code);
-      assert.notDeepEqual(editsOf(code.replace(/Repo\.delete(?:_all|!)?/, 'inspect')), [], code);
-    }
-  assert.notDeepEqual(editsOf(voucher(`if voucher do\n${add}\nRepo.delete!(socket.assigns.draft)\nend`)), []);
-});
-
-test('no edit is offered behind rows that were loaded earlier, if the step inserts one', () => {
-  const mount = 'def mount(_, _, socket), do: {:ok, assign(socket, :taken, Repo.exists?(Shop.Claim))}';
-  const steps = (step: string) => [
-    fromAssigns(`if member.rewards == [] do\n${step}\nend`),
-    fromAssigns(`case member do\n%{rewards: []} ->\n${step}\n_ -> :ok\nend`),
-    fromAssigns(`with [] <- member.rewards do\n${step}\nend`),
-    fromAssigns(`[] = member.rewards\n${step}`),
-    fromAssigns('grant(member)', `defp grant(%Member{rewards: []} = member) do\n${step}\nend`),
-    fromAssigns(`unless socket.assigns.taken do\n${step}\nend`, mount),
-    fromAssigns('grant(member, socket.assigns.claims)', `defp grant(member, old) do\nif old == [] do\n${step}\nend\nend`),
-  ];
-  for (const code of steps(`${addBare}\nRepo.insert!(%Shop.Claim{member_id: member.id})`)) assert.deepEqual(editsOf(code), [], code);
-  for (const code of steps(`${addBare}\nRepo.insert!(%Shop.Entry{member_id: member.id})`)) assert.notDeepEqual(editsOf(code), [], code);
-  assert.deepEqual(editsOf(steps(`${add}\nmember |> Ecto.build_assoc(:rewards) |> Repo.insert!()`)[0] ?? ''), []);
-});
-
-test('rows are matched with their schema through any regular plural', () => {
-  const grant = (rows: string, schema: string) =>
-    `def grant(member, ${rows}) do\nif ${rows} == [] do\n${addBare}\nRepo.insert!(%Shop.${schema}{})\nend\nend`;
-  assert.deepEqual(editsOf(grant('entries', 'Entry')), []);
-  assert.deepEqual(editsOf(grant('bonuses', 'Bonus')), []);
-  assert.notDeepEqual(editsOf(grant('entries', 'Bonus')), []);
-});
-
-test('raw SQL may outdate any check, unless it is a SELECT', () => {
-  const write = '"UPDATE members SET welcomed = true WHERE id = $1"';
-  const behindFlag = (step: string, sql: string) =>
-    fromAssigns(`unless member.welcomed do\n${step}\n${sql}\nend`, 'defp run(sql, id), do: Repo.query(sql, [id])');
-  for (const step of [add, addBare]) {
-    for (const sql of [`Repo.query!(${write}, [id])`, `Ecto.Adapters.SQL.query(Repo, ${write}, [id])`, `run(${write}, id)`]) {
-      assert.deepEqual(editsOf(behindFlag(step, sql)), [], sql);
-      assert.notDeepEqual(editsOf(fromAssigns(`${step}\n${sql}`, 'defp run(sql, id), do: Repo.query(sql, [id])')), [], sql);
-    }
-    assert.notDeepEqual(editsOf(behindFlag(step, 'Repo.query!("SELECT count(*) FROM members")')), []);
-    const behindLookup = (sql: string) =>
-      fromAssigns(`v = Repo.get!(Shop.Coupon, id)\n${step}\nRepo.query!("${sql} WHERE id = $1", [v.id])`);
-    assert.deepEqual(editsOf(behindLookup('DELETE FROM coupons')), []);
-    assert.notDeepEqual(editsOf(behindLookup('SELECT code FROM coupons')), []);
-  }
-  const underLock = fromGetter(`unless member.welcomed do\n${addBare}\nRepo.query!(${write}, [id])\nend`);
-  assert.match(editsOf(underLock)[0] ?? '', /FOR NO KEY UPDATE/);
-});
-
-test('the amount may come from a row that the step deletes, or from a field that a caller passes and resets', () => {
-  const update = (amount: string) => `Members.update_member(member, %{credits: member.credits + ${amount}})`;
-  const redeem = (rest: string) => `def redeem(member, %Shop.Coupon{} = coupon) do\n${update('coupon.value')}\n${rest}\nend`;
-  assert.deepEqual(editsOf(redeem('Repo.delete!(coupon)')), []);
-  for (const rest of ['Repo.insert!(coupon)', 'Repo.delete!(member.draft)']) assert.notDeepEqual(editsOf(redeem(rest)), [], rest);
-  const pay = (field: string) =>
-    fromAssigns(
-      `pay(member, member.pending)\nMembers.update_member(member, %{${field}: 0})`,
-      `defp pay(member, n) do\n${update('n')}\nend`,
-    );
-  assert.deepEqual(editsOf(pay('pending')), []);
-  assert.notDeepEqual(editsOf(pay('visits')), []);
-});
-
-test('the amount may be the same field of another row, which the step empties', () => {
-  const merge = (rest: string) =>
-    `def merge(member, %Shop.Member{} = old) do\nMembers.update_member(member, %{credits: member.credits + old.credits})\n${rest}\nend`;
-  for (const rest of ['Members.update_member(old, %{credits: 0})', 'Repo.delete!(old)']) assert.deepEqual(editsOf(merge(rest)), [], rest);
-  for (const rest of ['', 'Members.update_member(old, %{visits: 0})']) assert.notDeepEqual(editsOf(merge(rest)), [], rest);
-});
-
-test('such an amount is also found in a variable, in an argument and in the head of the function', () => {
-  const update = 'Members.update_member(member, %{credits: member.credits + n})';
-  const forms = (rest: string) => [
-    `def merge(member, old) do\nn = old.credits\n${update}\n${rest}\nend`,
-    `def merge(member, old) do\npay(member, old.credits)\n${rest}\nend\ndefp pay(member, n), do: ${update}`,
-    `def merge(member, %Shop.Member{credits: n} = old) do\n${update}\n${rest}\nend`,
-  ];
-  for (const rest of ['Members.update_member(old, %{credits: 0})', 'Repo.delete!(old)'])
-    for (const code of forms(rest)) assert.deepEqual(editsOf(code), [], code);
-  for (const code of forms('Members.update_member(old, %{visits: 0})')) assert.notDeepEqual(editsOf(code), [], code);
-});
-
-test('a deleted row is recognized anywhere in the head of the function, also by a part of it', () => {
-  const redeem = (head: string, amount: string, rest: string) =>
-    `def redeem(member, ${head}) do\nMembers.update_member(member, %{credits: member.credits + ${amount}})\n${rest}\nend`;
-  for (const [head, amount, rest = 'Repo.delete!(coupon)'] of [
-    ['%Shop.Coupon{value: n} = coupon, other', 'n'],
-    ['coupon = %{value: n}, other', 'n'],
-    ['%{coupon: %{value: n} = coupon, other: %{} = other}', 'n'],
-    ['%{assigns: %{coupon: coupon, other: other}}', 'coupon.value'],
-    ['%Shop.Coupon{id: id, value: n}, other', 'n', 'Repo.delete_all(from(c in Shop.Coupon, where: c.id == ^id))'],
-  ] as const) {
-    assert.deepEqual(editsOf(redeem(head, amount, rest)), [], head);
-    assert.notDeepEqual(editsOf(redeem(head, amount, 'Repo.delete!(other)')), [], head);
-  }
-  const inHelper = (rest: string) =>
-    `def redeem(member, coupon, other) do\npay(member, coupon)\n${rest}\nend\ndefp pay(member, %{value: n}), do: Members.update_member(member, %{credits: member.credits + n})`;
-  assert.deepEqual(editsOf(inHelper('Repo.delete!(coupon)')), []);
-  assert.notDeepEqual(editsOf(inHelper('Repo.delete!(other)')), []);
-  const tested = (rest: string) =>
-    `def redeem(member, %{voucher: voucher, other: other}) do\nif voucher do\nMembers.update_member(member, %{credits: member.credits + 5})\n${rest}\nend\nend`;
-  assert.deepEqual(editsOf(tested('Repo.delete!(voucher)')), []);
-  assert.notDeepEqual(editsOf(tested('Repo.delete!(other)')), []);
-});
-
-test('raw SQL beside a plain amount leaves the edit', () => {
-  const add = (amount: string) =>
-    `def add(member, n) do\nMembers.update_member(member, %{credits: member.credits + ${amount}})\nRepo.query!("DELETE FROM coupons")\nend`;
-  assert.notDeepEqual(editsOf(add('n')), []);
-  assert.deepEqual(editsOf(add('n.value')), []);
-});
-
-test('a row that is deleted before the update lets only one request through, so the edit stays', () => {
-  const redeem = (body: string) => fromAssigns(`voucher = socket.assigns.voucher\nif voucher do\n${body}\nend`);
-  for (const body of [`Repo.delete!(voucher)\n${addBare}`, `with {:ok, _} <- Repo.delete(voucher), do: ${addBare}`])
-    assert.notDeepEqual(editsOf(redeem(body)), [], body);
-  for (const first of [
-    'Repo.delete!(voucher, allow_stale: true)',
-    'Repo.delete_all(from(c in Shop.Coupon, where: c.id == ^voucher.id))',
-    'try do\nRepo.delete!(voucher)\nrescue\n_ -> :ok\nend',
+test('beside an insert, only the read that is there gets a lock, and only if nothing else is read first', () => {
+  const insert = 'Repo.insert!(%Shop.Claim{member_id: id})';
+  assert.equal(curesOf(step('', insert)), 'lock');
+  assert.equal(curesOf(step(insert)), 'lock');
+  assert.equal(curesOf(step('', `${insert}\nRepo.all(Shop.Claim)`)), 'lock');
+  assert.equal(curesOf(step('', '', `def run(id) do\ngrant(id)\n${insert}\nend`)), 'lock');
+  for (const code of [
+    step('false = Repo.exists?(Shop.Claim)', insert),
+    step('[] = :ets.lookup(:claims, id)', insert),
+    step('', insert, 'def run(id), do: Repo.get(Shop.Claim, id) || grant(id)'),
+    step('', insert, 'def run(member), do: if(member.rewards == [], do: grant(member.id))'),
+    step('', 'Repo.insert!(%Shop.Claim{}, on_conflict: :replace_all)'),
+    step('', insert).replace('get!(Member', 'get!(preload(Member, :rewards)'),
+    fromAssigns(`${addBare}\n${insert}`),
   ])
-    assert.deepEqual(editsOf(redeem(`${first}\n${addBare}`)), [], first);
+    assert.equal(curesOf(code), '', code);
 });
 
-test('a lock is offered if the flag is read, tested and set under it', () => {
-  const both = 'unless member.welcomed do\n{:ok, _} = Members.update_member(member, %{credits: member.credits + 10, welcomed: true})\nend';
-  assert.match(editsOf(fromAssigns(both))[0] ?? '', /lock_row!\(member, \[:credits, :welcomed\]\)\s+unless member\.welcomed/);
-  assert.match(editsOf(fromGetter(`unless member.welcomed do\n${addBare}\nMembers.mark(member)\nend`))[0] ?? '', /FOR NO KEY UPDATE/);
-  assert.deepEqual(editsOf(fromGetter(`Member.ensure_new!(member)\n${addBare}\nMembers.mark(member)`)), []);
+test('any other write, or an unknown call, leaves no edit, wherever the step makes it', () => {
+  for (const call of [
+    'Repo.delete_all(Shop.Coupon)',
+    'Repo.query!("SELECT mark($1)", [id])',
+    ':ets.insert(:seen, {id})',
+    'Redix.command!(:redix, ["SADD", "seen", id])',
+    'GenServer.call(Shop.Promo, :close)',
+    'Enum.each([id], &Receipts.note/1)',
+    'Application.get_env(:shop, :hook).(id)',
+    'put_session(id, :paid, true)',
+  ]) {
+    const deep = `${[1, 2, 3, 4, 5].map((n) => `def f${n}(id) do\nid = id + 1\nf${n + 1}(id)\nend`).join('\n')}\ndef f6(id), do: ${call}`;
+    const caller = `def run(id), do: Enum.each([id], &grant/1)\ndef start(id) do\nrun(id)\n${call}\nend`;
+    for (const code of [step(call), step('', call), step('f1(id)', '', deep), step('', '', caller)]) assert.equal(curesOf(code), '', code);
+  }
+});
+
+test('a second column is a write too, also one that a caller or a changeset function sets', () => {
+  const sum = 'credits: member.credits + 10';
+  const grant = (update: string) => `def grant(member, attrs) do\n${update}\nend`;
+  assert.equal(curesOf(grant(`Members.update_member(member, %{${sum}})`)), 'reload');
+  for (const update of [
+    `Members.update_member(member, %{${sum}, last_event_id: attrs.id})`,
+    `member |> Member.changeset(attrs) |> Ecto.Changeset.change(${sum}) |> Repo.update()`,
+    `member |> Ecto.Changeset.change(${sum}) |> Ecto.Changeset.put_change(:welcomed, true) |> Repo.update()`,
+  ])
+    assert.equal(curesOf(grant(update)), '', update);
+  assert.equal(curesOf(fromGetter(`unless member.welcomed, do: Members.update_member(member, %{${sum}, welcomed: true})`)), 'lock');
+});
+
+test('no edit is offered if the sum or its timestamp is tested where the edit does not reach', () => {
+  assert.equal(curesOf(step('', '', 'def run(id), do: if(Repo.get!(Member, id).credits < 5, do: grant(id))')), '');
+  assert.equal(curesOf(fromAssigns(`if Date.diff(Date.utc_today(), member.updated_at) > 0, do: ${addBare}`)), '');
 });
 
 test('the light bulb opens the page on a locking getter, and no remedy of the page is reported', () => {

@@ -32,14 +32,6 @@ const cases = {
     Repo.update!(Ecto.Changeset.change(account, balance: account.balance + 1))`,
   ],
   upsert: ['repo-check-then-insert', 'Repo.get_by(Account, email: id) || Repo.insert!(%Account{email: id})'],
-  'move after the commit': [
-    'told-before-commit',
-    `Repo.transaction(fn ->
-      account = Repo.insert!(%Account{email: id})
-      Phoenix.PubSub.broadcast(Shop.PubSub, "accounts", {:created, account.id})
-      account
-    end)`,
-  ],
 } as const;
 
 /** Returns the suggestions for a function with this body. `repos` is the file that may define `Shop.Repo`. */

@@ -25,6 +25,7 @@ const schema = `defmodule Pass do
     field :photo, :binary, load_in_query: false
   end
 
+  def changeset(pass, attrs), do: Ecto.Changeset.cast(pass, attrs, [:balance])
   def topped_up(pass), do: %{pass | balance: 1}
 end`;
 
@@ -46,7 +47,8 @@ const callers: Readonly<Record<string, boolean>> = {
   'Enum.each([%{pass | balance: 1}], &Passes.ride/1)': false,
   'if pass.balance > 0, do: Passes.ride(pass)': false,
   'if Fares.covers?(pass.balance, 3), do: Passes.ride(pass)': false,
-  'if Fares.open?(), do: Passes.ride(pass)': true,
+  'if Fares.open?(), do: Passes.ride(pass)': false,
+  'if pass.fare > 0, do: Passes.ride(pass)': true,
 };
 
 for (const [caller, isFixed] of Object.entries(callers)) {

@@ -3,7 +3,7 @@ version 1
 # Each setup also matches what calls return one after another, so that an edit which does nothing fails it.
 
 alias Proofs.{Account, Accounts, Lock, Locker, Lockers, Order, Orders, Part, Parts}
-alias Proofs.{Plan, Plans, Post, Posts, Repo, Tags, Wallet}
+alias Proofs.{Plan, Plans, Repo, Tags, Wallet}
 
 race "repo-read-modify-write" do
   setup do
@@ -56,14 +56,6 @@ race "cache-cleared-on-one-node" do
   a :ok = Plans.resize(plan, 2)
   b Plans.get(plan.id)
   observe Plans.get(plan.id).seats
-end
-
-race "told-before-commit" do
-  setup post = Repo.insert!(%Post{title: "old"})
-  a {:ok, _} = Posts.rename(post, "new")
-  b Posts.get(post.id)
-  observe Posts.get(post.id).title
-  nodes 1
 end
 
 race "redis-lock-unsafe" do

@@ -7,7 +7,6 @@ defmodule Proofs.Repo.Migrations.Tables do
     create table(:wallets), do: add(:credits, :integer)
     create table(:lockers), do: add(:visitor_id, :integer)
     create table(:plans), do: add(:seats, :integer)
-    create table(:posts), do: add(:title, :string)
     create table(:tags), do: add(:name, :string)
     create unique_index(:tags, [:name])
 

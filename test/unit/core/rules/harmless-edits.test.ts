@@ -1,0 +1,145 @@
+/** Near misses of fixes and suggestions: code that an edit would make worse, beside the form that keeps its edit. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { rules } from '../../../../core/rules/index';
+import { safetyOf } from '../../../../core/workspace/fixing';
+import { findingsOf, moduleFile } from '../../../support/variations';
+
+/** For each finding of the rule: `safe` or `unsafe` for a fix, or else `suggestion` or `none`. */
+const editsIn = (rule: string, code: string): string =>
+  findingsOf(rule, moduleFile('Depot.Sample', code))
+    .map((finding) => safetyOf(finding) ?? (finding.suggestions?.().some((each) => each.class !== 'lab') ? 'suggestion' : 'none'))
+    .join(' ');
+
+function check(name: string, rule: string, cases: readonly (readonly [code: string, expected: string])[]): void {
+  test(name, () =>
+    assert.deepEqual(
+      cases.map(([code]) => [code, editsIn(rule, code)]),
+      cases,
+    ),
+  );
+}
+
+test('only these rules have safe fixes', () => {
+  assert.deepEqual(rules.flatMap(({ id, fixable }) => (fixable === 'safe' ? id : [])).sort(), [
+    'crdt-unknown-type-or-op',
+    'ets-check-then-insert',
+    'horde-invalid-option',
+    'libcluster-supervisor-wiring',
+    'ra-result-shape',
+    'ra-start-cluster-signature',
+    'unused-suppression',
+  ]);
+});
+
+const timed = (rest: string) => `def run(node) do\nt = System.system_time(:second)\n${rest}\nend`;
+check('elapsed time gets no edit across a closure, or between two clocks', 'clock-wall-elapsed', [
+  [timed('work()\nSystem.system_time(:second) - t'), 'unsafe'],
+  [timed('Enum.each([1], fn n -> work(n) end)\nSystem.system_time(:second) - t'), 'unsafe'],
+  [timed('System.os_time(:second) - t'), 'none'],
+  [timed(':erpc.call(node, fn -> System.system_time(:second) - t end)'), 'none'],
+  [`${timed(':erpc.call(node, fn -> age(t) end)')}\ndefp age(t) do\nwork()\nSystem.system_time(:second) - t\nend`, 'none'],
+]);
+
+const lease = (use: string) => `
+  def grant(holder), do: %{holder: holder, expiry: System.system_time(:second) + 30}
+  def valid?(lease), do: System.system_time(:second) < lease.expiry
+  end
+  defmodule Depot.Web do
+  ${use.replace('LEASE', 'Depot.Sample.grant(id)')}`;
+check('a lease that is sent or serialised keeps its clock', 'clock-wall-lease', [
+  [lease('def check(id), do: Depot.Sample.valid?(LEASE)'), 'suggestion'],
+  [lease('def create(conn, id), do: json(conn, %{data: LEASE})'), 'none'],
+  [lease('def create(id), do: JSON.encode!(LEASE)'), 'none'],
+  [lease('def create(id), do: Req.post!("/leases", json: LEASE)'), 'none'],
+  [lease('def handle_in("take", id, socket), do: {:reply, {:ok, LEASE}, socket}'), 'none'],
+]);
+
+for (const [rule, call] of [
+  ['ra-result-shape', ':ra.process_command(s, :next)'],
+  ['ra-start-cluster-signature', ':ra.start_cluster(:default, :stock, machine(), s)'],
+] as const)
+  check(`${rule}: a longer tuple is safe only in a match that always raises`, rule, [
+    [`def run(s), do: {:ok, _a} = ${call}`, 'safe'],
+    [`def run(s) do\ncase ${call} do\n{:ok, a} -> a\n_ -> nil\nend\nend`, 'unsafe'],
+    [`def run(s) do\n{:ok, a} = ${call}\na\nrescue\n_ -> nil\nend`, 'unsafe'],
+  ]);
+
+const cluster = 'def form(ids), do: :ra.start_cluster(:stock, {:module, Stock, %{}}, ids)';
+check('the default system is not passed beside a system of the project', 'ra-start-cluster-signature', [
+  [cluster, 'safe'],
+  [`${cluster}\ndef boot(config), do: :ra_system.start(config)`, 'none'],
+]);
+
+const machine = (body: string) => `@behaviour :ra_machine\ndef init(_), do: %{}\ndef apply(meta, {:renew, id}, state) do\n${body}\nend`;
+const renewal = '{Map.put(state, id, {meta, System.system_time(:millisecond)}), :ok}';
+check('`meta` is used only if it is the one that :ra passes', 'ra-machine-nondeterministic', [
+  [machine(renewal), 'unsafe'],
+  [machine(`meta = state[meta.index]\n${renewal}`), 'none'],
+  [`${machine(renewal)}\ndef replay(command, state), do: __MODULE__.apply(%{}, command, state)`, 'none'],
+]);
+
+const watcher = (rest: string) => `use GenServer\ndef init(_), do: {:net_kernel.monitor_nodes(true, [:nodedown_reason]), []}\n${rest}`;
+const onPair = (head: string) => `${head}({:nodeup, node}, all), do: {:noreply, [node | all]}`;
+check('only patterns for real node events are reported, and a pair that the module sends is not changed', 'monitor-nodes-message-shape', [
+  [watcher(onPair('def handle_info')), 'unsafe'],
+  [watcher(`def handle_info(event, all), do: track(event, all)\n${onPair('defp track')}`), 'unsafe'],
+  [watcher('def handle_info(event, all) do\ncase event do\n{:nodeup, node} -> {:noreply, [node | all]}\nend\nend'), 'unsafe'],
+  [watcher(`def handle_info({event, node, _}, all), do: track({event, node}, all)\n${onPair('defp track')}`), ''],
+  [watcher(onPair('def handle_cast')), ''],
+  [watcher(`def greet(node), do: send(self(), {:nodeup, node})\n${onPair('def handle_info')}`), 'none'],
+]);
+
+check('Horde.Supervisor is reported as a module, and not as a name', 'horde-invalid-option', [
+  ['def open(spec), do: Horde.Supervisor.start_child(Games, spec)', 'safe'],
+  ['def child, do: {Horde.Supervisor, name: Horde.Supervisor, strategy: :one_for_one}', 'safe'],
+  ['def child, do: %{id: Games, start: {Horde.Supervisor, :start_link, [[]]}}', 'safe'],
+  ['def open(spec), do: Horde.DynamicSupervisor.start_child(Horde.Supervisor, spec)', ''],
+  ['def members(nodes), do: for(node <- nodes, do: {Horde.Supervisor, node})', ''],
+]);
+
+check('options are not wrapped as topologies', 'libcluster-supervisor-wiring', [
+  ['def child, do: {Cluster.Supervisor, [main: [strategy: Cluster.Strategy.Gossip]]}', 'safe'],
+  ['def child(all), do: {Cluster.Supervisor, [topologies: all, name: Mesh]}', 'none'],
+  ['def child(all), do: {Cluster.Supervisor, topologies: all}', 'none'],
+]);
+
+const vote = (total: string, voters = 'peers') =>
+  `def write(${voters}, cluster_size) do\nquorum = div(${total}, 2)\nacks = Enum.count(${voters}, &store/1)\nacks >= quorum\nend`;
+check('half of the cluster is enough for acks of the peers alone', 'quorum-half-is-not-majority', [
+  [vote('cluster_size'), ''],
+  [vote('cluster_size', 'nodes'), 'unsafe'],
+  [vote('length(peers)'), 'unsafe'],
+]);
+
+const takeover = (condition: string, head = 'state') => `
+  def check(${head}), do: if(${condition}, do: become_leader(state), else: state)
+  def leader_dead?(state), do: Node.ping(state.leader) == :pang
+  def ready?(state), do: leader_dead?(state) and state.standby?
+  defp become_leader(state), do: %{state | leader: node()}`;
+const server = (condition: string) => `
+  use GenServer
+  def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+  def init(_), do: {:ok, %{leader: nil, standby?: Application.get_env(:depot, :standby)}}
+  def handle_info({:nodedown, node}, state) do
+    if ${condition}, do: {:noreply, %{state | leader: node()}}, else: {:noreply, state}
+  end`;
+check('a takeover with another condition gets no tie-break', 'election-without-quorum', [
+  [takeover('leader_dead?(state)'), 'suggestion'],
+  [takeover('leader_dead?(state) and state.role != :leader'), 'suggestion'],
+  [takeover('leader_dead?(state) and state.standby?'), 'none'],
+  [takeover('leader_dead?(state) and state.role == :replica'), 'none'],
+  [takeover('ready?(state)'), 'none'],
+  [takeover('leader_dead?(state)', '%{standby?: true} = state'), 'none'],
+  [server('node == state.leader'), 'suggestion'],
+  [server('node == state.leader and node() == Enum.min([node() | Node.list()])'), 'suggestion'],
+  [server('node == state.leader and state.standby?'), 'none'],
+]);
+
+const poll = (connect: string) =>
+  `use GenServer\ndef handle_info(:poll, state) do\nlisted = discover()\nfresh = listed -- state.listed\n${connect}\n{:noreply, %{state | listed: listed}}\nend`;
+check('a loop is widened only if it runs on each poll', 'libcluster-strategy-gives-up', [
+  [poll('Enum.each(fresh, &Node.connect/1)'), 'suggestion'],
+  [poll('if fresh != [], do: Enum.each(fresh, &Node.connect/1)'), 'none'],
+  [poll('if listed != state.listed, do: Enum.each(fresh, &Node.connect/1)'), 'none'],
+]);
