@@ -32,11 +32,13 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();
   const subjects = new Set(sameKind.map(({ subject }) => subject)).size;
   const written = timeline.events.filter((event) => event.type === 'write' && event.outcome === 'acknowledged' && event.at <= first.at);
+  const { subject } = first.problem;
+  const message = truncatedMessageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first));
   return {
     rule: kind === 'unknown' ? '' : ruleByProblemKind[kind],
     severity: kind === 'crash' || problems.every(({ doubtful }) => doubtful) ? 'warning' : 'error',
     headline: headlineOf({ ...first.problem, nodes }, subjects, written.length, history.drill.expressions.observe?.text),
-    message: truncatedMessageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first)),
+    message,
     place,
     ...(kind === 'boot-hangs' && { isHang: true }),
     scenario: first.scenario,
@@ -44,6 +46,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     nodes,
     steps: stepsOf(timeline, cause, baselineOf(history), details.slice(0, maxDetails - 1)),
     details: [
+      ...(kind === 'assertion-fails' && !message.includes(subject.replace(/\.$/, '')) ? [subject] : []),
       ...(details.length > maxDetails ? [...details.slice(0, maxDetails - 1), `and ${details.length - maxDetails + 1} more`] : details),
       ...generatedCallDetails(history, timeline, cause),
       ...settleHintOf(timeline, first),
@@ -97,11 +100,13 @@ function faultPhraseOf({ fault, scenario, problem }: DetectedProblem): string {
   return `after ${node} stops gracefully`;
 }
 
-/** Shortens a leading code span rather than the few words after it, which say what went wrong. */
+/** Shortens a leading code span rather than the few words after it, which say what went wrong. The code keeps its end, with the test. */
 function truncateSubject(subject: string, room: number): string {
   const [, code, rest = ''] = /^`([^`]+)`([^`]*)$/.exec(subject) ?? [];
   if (code === undefined || rest.length > room / 2) return truncateLine(subject, room);
-  return truncateLine(`\`${truncateLine(code, room - rest.length - 2)}\`${rest}`, room);
+  const most = room - rest.length - 2;
+  const end = Math.floor(most / 2);
+  return truncateLine(`\`${code.length > most ? truncateLine(code, most - end) + code.slice(-end) : code}\`${rest}`, room);
 }
 
 /** Shortens the names until the message fits. In this file, `occasion` is the phrase that says when the problem arose. */

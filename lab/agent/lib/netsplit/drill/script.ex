@@ -9,7 +9,7 @@ defmodule Netsplit.Drill.Script do
 
   alias Netsplit.Control
   alias Netsplit.Drill.{Evaluation, Places, Program, Text}
-  alias Netsplit.Drill.Script.{Answers, Ending, Options, Remote, Syntax}
+  alias Netsplit.Drill.Script.{Answers, Comparison, Ending, Options, Remote, Syntax}
 
   @type site :: %{line: pos_integer, text: String.t()}
 
@@ -122,8 +122,12 @@ defmodule Netsplit.Drill.Script do
 
       %{result: result, failure: text} ->
         case Remote.decode(result) do
-          {:ok, value} -> Answers.mark_single(value)
-          {kind, reason, stack} -> Ending.raise_remote(text, site, kind, reason, stack)
+          {:ok, {value, comparison}} ->
+            Comparison.note_from(call.node, comparison)
+            Answers.mark_single(value)
+
+          {kind, reason, stack} ->
+            Ending.raise_remote(text, site, kind, reason, stack)
         end
     end
   end
@@ -146,7 +150,7 @@ defmodule Netsplit.Drill.Script do
   defp poll(condition, timeout, site) do
     last? = now() >= Process.get(@deadline_key)
 
-    case try_condition(condition) do
+    case try_condition(condition, site) do
       {:ok, value} ->
         value
 
@@ -162,12 +166,13 @@ defmodule Netsplit.Drill.Script do
     end
   end
 
-  defp try_condition(condition) do
+  defp try_condition(condition, site) do
+    Comparison.forget()
     value = Remote.evaluate(condition)
 
     if Answers.truthy?(value),
       do: {:ok, value},
-      else: {:unmet, ["last value: #{inspect(value)}"]}
+      else: {:unmet, Comparison.lines(site.text) ++ ["last value: #{inspect(value)}"]}
   catch
     kind, reason ->
       case Ending.describe(kind, reason, __STACKTRACE__) do

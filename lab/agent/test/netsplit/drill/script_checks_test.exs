@@ -198,6 +198,20 @@ defmodule Netsplit.Drill.ScriptChecksTest do
     end
   end
 
+  test "a failed wait shows both sides of its comparison, also from inside `on`" do
+    for {condition, details} <- [
+          {"on(:a, Club.sold()) == 3", ["left: 0", "right: 3", "last value: false"]},
+          {"match?({:ok, _}, on(:a, Club.role()))", ["right: :leader", "last value: false"]},
+          {"on(nodes(), Club.role() == :leader)",
+           ["last comparison: `Club.role() == :leader`"] ++
+             ["left on b: :follower", "right on b: :leader", "last value: [true, false]"]},
+          {"on(:a, Club.sold()) == 0 and on(:b, Club.leader?())", ["last value: false"]}
+        ] do
+      assert %{outcome: :failed, details: lines} = run("wait_until(#{condition}, timeout: 1)")
+      assert Enum.drop(lines, -1) == details
+    end
+  end
+
   test "computing on answers is not refused" do
     assert run(~S"""
            roles = on(nodes(), Club.role())

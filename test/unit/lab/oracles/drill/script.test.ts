@@ -192,11 +192,12 @@ test('a long timeline omits some repeated calls, but keeps the fault and the wri
   assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n… 10 steps\n/);
 });
 
-test('a failure message truncates a long condition, but keeps the "is not true within" text after it', () => {
-  const text = `\`${'Shop.ready?() and '.repeat(9)}true\` is not true within 20.0 s`;
+test('a failure message shortens a long condition in its middle, and the details have all of it', () => {
+  const text = `\`${'Shop.ready?() and '.repeat(9)}n == 3\` is not true within 20.0 s`;
   const [failure] = resultOf([call('Shop.ready?()')], {}, { outcome: 'failed', text }).failures;
-  assert.match(failure?.message ?? '', /`Shop\.ready.+…` is not true within 20\.0 s\.$/);
-  assert.match(failure?.headline ?? '', /… is not true within 20\.0 s$/);
+  assert.match(failure?.message ?? '', /`Shop\.ready.+….+n == 3` is not true within 20\.0 s\.$/);
+  assert.match(failure?.headline ?? '', /….+n == 3 is not true within 20\.0 s$/);
+  assert.equal(failure?.details[0], text);
 });
 
 test('a Mnesia that a script joins is not split before the script of a later run, but is after it', () => {

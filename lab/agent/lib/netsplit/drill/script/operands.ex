@@ -8,7 +8,7 @@ defmodule Netsplit.Drill.Script.Operands do
   origin is known, a test of it is refused only if one of the answers would have decided otherwise.
   """
 
-  alias Netsplit.Drill.Script.{Answers, Ending, Origin, Outside, Remote}
+  alias Netsplit.Drill.Script.{Answers, Comparison, Ending, Origin, Outside, Remote}
   alias Netsplit.Drill.Text
 
   @type test :: :equal | :order | :in | :has | :differ | :single | :truth | {:holds, function}
@@ -32,11 +32,23 @@ defmodule Netsplit.Drill.Script.Operands do
   @spec operand(value, :left | :right, test, site) :: value when value: term
   def operand(value, side, test, site) do
     case {side, Process.delete({__MODULE__, site})} do
-      {:right, {:left, left}} -> against(left, test, value, site)
-      {:left, {:right, right}} -> against(value, test, right, site)
+      {:right, {:left, left}} -> compare(left, test, value, site)
+      {:left, {:right, right}} -> compare(value, test, right, site)
       _first -> in_script?() && Process.put({__MODULE__, site}, {side, value})
     end
 
+    value
+  end
+
+  defp compare(left, test, right, site) do
+    if test != :differ, do: Comparison.note(site[:text], left: left, right: right)
+    against(left, test, right, site)
+  end
+
+  @doc "Returns the value of a `match?/2`, whose source is `text`."
+  @spec subject(value, String.t()) :: value when value: term
+  def subject(value, text) do
+    if in_script?(), do: Comparison.note(text, right: value)
     value
   end
 

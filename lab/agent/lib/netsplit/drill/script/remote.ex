@@ -27,24 +27,28 @@ defmodule Netsplit.Drill.Script.Remote do
   @spec encode(term) :: String.t()
   def encode(term), do: Base.encode64(:erlang.term_to_binary(term))
 
-  @doc "A node's answer comes with its settings, which this passes on to `Script.Outside`."
+  @doc """
+  A node's answer comes with its settings, which this passes on to `Script.Outside`, and with the
+  comparison that made it falsy, if any.
+  """
   @spec decode(String.t()) :: term
   def decode(text) do
-    with {:returned, value, settings} <- :erlang.binary_to_term(Base.decode64!(text)) do
+    with {:returned, value, comparison, settings} <- :erlang.binary_to_term(Base.decode64!(text)) do
       Script.Outside.note_settings(settings)
-      {:ok, value}
+      {:ok, {value, comparison}}
     end
   end
 
   defp run_closure(closure) do
     Process.put(__MODULE__, true)
-    {:ok, evaluate(decode(closure))}
+    value = evaluate(decode(closure))
+    {:ok, {value, if(!value, do: Script.Comparison.last())}}
   catch
     kind, reason -> {kind, reason, __STACKTRACE__}
   end
 
-  defp to_reply({:ok, value}) do
-    result = encode({:returned, value, Script.Outside.settings()})
+  defp to_reply({:ok, {value, comparison}}) do
+    result = encode({:returned, value, comparison, Script.Outside.settings()})
 
     %{
       outcome: :returned,

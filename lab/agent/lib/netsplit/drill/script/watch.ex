@@ -132,8 +132,10 @@ defmodule Netsplit.Drill.Script.Watch do
     {callee, meta, [left, right | wrap(rest, scope)]}
   end
 
-  defp instrument_call({Kernel, :match?}, {callee, meta, [pattern, value]} = code, scope, env),
-    do: {callee, meta, [pattern, matched(value, [pattern], code, scope, env)]}
+  defp instrument_call({Kernel, :match?}, {callee, meta, [pattern, value]} = code, scope, env) do
+    value = matched(value, [pattern], code, scope, env)
+    {callee, meta, [pattern, call(Operands, :subject, [value, text(code)], meta)]}
+  end
 
   defp instrument_call({Kernel, name}, {callee, meta, [value | rest]} = code, scope, env)
        when name in @truth_tests or name in @type_tests do
