@@ -235,6 +235,7 @@ export class Runner {
     const settings = new Set<number>();
     let start: RecordedStart | undefined;
     let isRestored = false;
+    let hasRestarted = false;
     let wroteMemory = false;
     // A recorded state includes the settings of the test helper.
     let maySkipSettings = state === undefined;
@@ -253,7 +254,9 @@ export class Runner {
         return start?.rows;
       });
       const times = start?.times ?? [];
-      if (start !== previous) tables.forgetSetup();
+      // A start may write rows, such as a heartbeat for each node. The run after it gets those of the first start back.
+      if (start !== previous || restarted || hasRestarted) tables.forgetSetup();
+      hasRestarted = restarted;
       if (state && (restarted || !isRestored || (start !== previous && times.length > 0)))
         await Promise.all(
           running.map((node) =>

@@ -20,7 +20,7 @@ export class TableStateReader {
     private readonly isSetupFixed: boolean,
   ) {}
 
-  /** Makes the next `afterSetup` read the rows again, because the values of a fixed setup have changed. */
+  /** Makes the next `afterSetup` read the rows again, because those that a fixed setup starts from have changed. */
   forgetSetup(): void {
     this.#isBeforeStale = true;
   }

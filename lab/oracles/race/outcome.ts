@@ -133,12 +133,10 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
     Object.fromEntries(Object.entries(all).map(([table, list]) => [table, list.map((row) => rowOf(table, row))]));
   const tables = tablesOf(rows);
   const observed = run.observed.map((answer) => answerText(answer, 'observe', scalar));
-  const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + rowText(row)));
   const bySide = (text: (answer: Answer | undefined, path: string, scalar: LeafMapper) => string) => ({
     a: text(run.answers.a, 'a', scalar),
     b: text(run.answers.b, 'b', scalar),
   });
-  const state = JSON.stringify([lines.sort(), [...new Set(observed)].sort()]);
   // Normalize the rows from before the calls lazily, since most comparisons do not use them.
   let earlier: Tables | undefined;
   return {
@@ -147,12 +145,17 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
     classes: { a: classOf(run.answers.a), b: classOf(run.answers.b) },
     observed,
     tables,
-    state,
+    state: stateOf(tables, observed),
     get before() {
       earlier ??= tablesOf(before);
       return earlier;
     },
   };
+}
+
+export function stateOf(tables: Tables, observed: readonly string[]): string {
+  const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + rowText(row)));
+  return JSON.stringify([lines.sort(), [...new Set(observed)].sort()]);
 }
 
 /** Serializes a row independently of its column order. */

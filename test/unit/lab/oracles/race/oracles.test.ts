@@ -208,6 +208,24 @@ test('two nodes must give the same result as one node for the same call order', 
   assert.deepEqual(stale.status === 'fail' && stale.differences, ['observe: 3 on node a, 4 on node b; on one node: 4']);
 });
 
+test('rows that differ between one node and two before the calls count only if the calls change them', () => {
+  const verdictWith = (one: readonly string[], two: readonly string[], stockOnTwo = 2) => {
+    const beats = (states: readonly string[]) => ({ beats: states.map((state) => ({ state })) });
+    const runs = (['ab', 'ba'] as const).flatMap((order) => [
+      run(order, ok, ok, { ...stock(2), ...beats(one) }, { nodes: 1, before: { ...stock(0), ...beats(['up']) } }),
+      run(order, ok, ok, { ...stock(stockOnTwo), ...beats(two) }, { before: { ...stock(0), ...beats(['up', 'up']) } }),
+    ]);
+    const verdict = nodesAgree(history(runs));
+    return verdict.status === 'fail' ? verdict.differences.join() : verdict.status;
+  };
+  assert.equal(verdictWith(['up'], ['up', 'up']), 'pass');
+  assert.equal(verdictWith(['busy'], ['busy', 'up']), 'pass');
+  assert.equal(verdictWith(['up', 'up'], ['up', 'up']), 'pass');
+  assert.equal(verdictWith(['up'], ['up', 'up'], 1), 'items.stock: 1; on one node: 2');
+  assert.equal(verdictWith(['busy'], ['busy', 'busy']), 'beats: 2 rows; on one node: 1');
+  assert.equal(verdictWith(['up'], ['up', 'up', 'up']), 'beats: 2 rows; on one node: 1');
+});
+
 const source = (text: string) => ({ kind: 'source', text }) as const;
 const scenario: Scenario = { id: 'x', name: 'x', a: source('Shop.buy(id)'), b: source('Shop.buy(id)') };
 const names = { a: 'Shop.buy/1', b: 'Shop.buy/1' };
