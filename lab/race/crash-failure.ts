@@ -40,6 +40,7 @@ export function describeCrash(damaged: RetryFailure, harm: RatedDamage, scenario
     steps: stepsOf(damaged),
     differences: differencesOf(damaged, hide),
     rank: -weight,
+    run,
     ...(hasWrongAmount(damage) && { differsInAmount: true as const }),
     // An `info` failure gets no race file, because the file would pass.
     ...(severity !== 'info' && raceFileFields(scenario, calls, run)),

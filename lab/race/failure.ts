@@ -58,6 +58,7 @@ export function describeFailure(
     ...evidence,
     ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
     differences: [...failed.differences, ...exceptionLines(run)],
+    run,
     ...raceFileFields(scenario, evidence.calls, run, acceptedFailuresFor(accepted, kind)),
   };
   if (failed.excuse && isHarmlessFailure(scenario, failed))

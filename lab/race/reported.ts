@@ -2,7 +2,7 @@
 import type { Severity } from '../../core/lint/rule';
 import type { Evidence } from '../../core/text/race-evidence';
 import type { Place } from '../history/place';
-import type { NodeCount, Side } from '../history/race';
+import type { NodeCount, Run, Side } from '../history/race';
 import type { FailureKind } from './scenario';
 
 export interface ShownStep {
@@ -71,4 +71,6 @@ export interface RaceFailure {
   readonly raceFileWithheld?: true;
   /** The input for generating candidate edits. Not included in reports. */
   readonly evidence?: Evidence;
+  /** The failing run, unmasked, if it failed by its outcome. Not included in reports. */
+  readonly run?: Run;
 }

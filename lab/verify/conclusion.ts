@@ -2,15 +2,31 @@
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import type { Check, VerdictReason, VersionResults } from './result';
 
-/** Returns e.g. `1 drill, the default scenarios and 62 tests`. */
-export function describeWhatRan({ checks, tests }: VersionResults): string {
+/**
+ * Returns e.g. `1 drill, the default scenarios and 62 tests`. A scenario that only survived checked none of the user's code, so it counts
+ * only if it is one of the `fixed`.
+ */
+export function describeWhatRan({ checks, tests }: VersionResults, fixed: readonly Check[]): string {
+  const credited = checks.filter((check) => check.status === 'passed' || check.status === 'failed' || fixed.includes(check));
   const count = (kind: Check['kind']) =>
-    new Set(checks.flatMap((check) => (check.kind === kind && check.status !== 'skipped' ? (check.drill?.id ?? check.id) : []))).size;
+    new Set(credited.flatMap((check) => (check.kind === kind ? (check.drill?.id ?? check.id) : []))).size;
+  const defaults = checks.filter(({ kind, status }) => kind === 'default' && status !== 'skipped');
+  const judged = defaults.filter((check) => credited.includes(check)).length;
   return joinWithAnd([
     ...(['race', 'drill'] as const).flatMap((kind) => (count(kind) > 0 ? countWithNoun(count(kind), kind) : [])),
-    ...(count('default') > 0 ? ['the default scenarios'] : []),
+    ...(judged === 0 ? [] : [judged === defaults.length ? 'the default scenarios' : countWithNoun(judged, 'default scenario')]),
     tests?.results.length ? countWithNoun(tests.results.length, 'test') : 'no tests',
   ]);
+}
+
+const maxNamedTests = 3;
+
+/** Returns e.g. `ShopTest test pays fails`, or undefined if no test failed in every run. */
+export function describeFailedTests({ tests }: VersionResults): string | undefined {
+  const failed = tests?.results.flatMap(({ id, passed }) => (passed || tests.flaky?.includes(id) ? [] : id)) ?? [];
+  if (failed.length === 0) return undefined;
+  const more = failed.length > maxNamedTests ? [countWithNoun(failed.length - maxNamedTests, 'more test')] : [];
+  return `${joinWithAnd([...failed.slice(0, maxNamedTests), ...more])} ${failed.length === 1 ? 'fails' : 'fail'}`;
 }
 
 /** One note names all the files, because reports show only the first few notes. */

@@ -9,6 +9,7 @@ import { hasRaised, isFailure, isFalse, isSuccess, mayBeRefusal } from '../histo
 import { sides } from '../oracles/race/outcome';
 import { changeOfBehaviour } from '../race/proof/behaviour';
 import type { FailureKind } from '../race/scenario';
+import { hasBecomeNormal } from './normal-outcome';
 import { type Effect, effectOf } from './race-effects';
 import type { BehaviourChanges, Check, VerdictReason } from './result';
 
@@ -25,6 +26,10 @@ interface BehaviourChange {
   readonly kind: 'loss' | VerdictReason['kind'];
   readonly message: string;
 }
+
+const normalOutcomeMessage =
+  'the change made the outcome that failed the normal one.\n' +
+  'The calls now end that way without an overlap or a crash, so the race can no longer fail. If that outcome is right, it was no bug.';
 
 export function raceChanges(old: Check, now: Check): BehaviourChanges {
   const [before, after] = [old.inTurn, now.inTurn];
@@ -45,6 +50,9 @@ export function raceChanges(old: Check, now: Check): BehaviourChanges {
     if (change?.kind === 'loss') losses.push(change.message);
     else if (change) others.push({ kind: change.kind, message: change.message });
   }
+  const gone = old.failures.filter(({ rule }) => !now.failures.some((failure) => failure.rule === rule));
+  if (gone.some((failure) => 'calls' in failure && hasBecomeNormal(failure, before, after)))
+    others.push({ kind: 'unknown', message: normalOutcomeMessage });
   const calling = after.runs.filter(({ order }) => order);
   const difference = losses.length + others.length === 0 && changeOfBehaviour(before, calling, false);
   return difference ? only('note', difference) : { losses, others };

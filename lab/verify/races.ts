@@ -30,6 +30,7 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
     status: status === 'not-run' ? 'inconclusive' : status,
     reason,
     failures: failures.filter(({ severity }) => severity !== 'info'),
+    info: status === 'passed' ? failures[0]?.message : undefined,
     refusal,
     acceptUnavailable,
     acceptsAnswers: accept?.includes('answers'),

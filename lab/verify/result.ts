@@ -69,6 +69,8 @@ export interface Check {
   readonly inTurn?: History | string | undefined;
   /** Races only: whether `accept :answers` applies, which allows both calls to succeed if the state is consistent. */
   readonly acceptsAnswers?: boolean | undefined;
+  /** Races only: the message of a failure of severity `info`, if the status is `passed` in spite of one. */
+  readonly info?: string | undefined;
   /** Races only: see `ScenarioResult.refusal`. */
   readonly refusal?: string | undefined;
   /** Races only: the deadlocks and hangs that occurred, including accepted ones. */

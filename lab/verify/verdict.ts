@@ -1,7 +1,7 @@
 /** Computes the verdict from the results of both versions, without side effects. */
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { mayBeChance, repeatFor } from './chance';
-import { describeWhatRan, editedFileNotes } from './conclusion';
+import { describeFailedTests, describeWhatRan, editedFileNotes } from './conclusion';
 import { drillLosses } from './drill-losses';
 import { earlyStopReasons, withoutEarlyStops } from './first-fault';
 import { raceChanges } from './race-changes';
@@ -64,11 +64,13 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     conclusion,
     reasons,
   });
-  if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does.`);
-  if (has('not-fixed')) return conclude('not-fixed', 'Not fixed: it still fails.');
+  const failedTests = describeFailedTests(after);
+  const named = failedTests ? ` (${failedTests})` : '';
+  if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does${named}.`);
+  if (has('not-fixed')) return conclude('not-fixed', `Not fixed: it still fails${named}.`);
   if (reasons[0]?.kind === 'unknown') return conclude('not-reproduced', `Inconclusive: ${firstSentenceOf(reasons[0].message)}`, true);
   if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
-  const outcome = fixedPairs.every(({ now }) => now.status === 'survived') ? 'no longer fails' : 'now passes';
+  const outcome = fixedPairs.every(({ now }) => now.status === 'survived' || now.info) ? 'no longer fails' : 'now passes';
   const notes = reasons.filter(({ kind }) => kind === 'note');
   const remarks = [
     ...(has('accepted') ? ['an accepted loss of availability'] : []),
@@ -79,12 +81,17 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const flaky = after.tests?.flaky ?? [];
   const caveats = [
     ...(failing.length > 0 ? [`${joinWithAnd(failing)} still ${failing.length === 1 ? 'fails' : 'fail'}`] : []),
+    ...(failedTests ? [failedTests] : []),
     ...(flaky.length > 0 ? [flaky.length === 1 ? `${flaky[0]} is flaky` : `${flaky.length} tests are flaky`] : []),
   ];
-  const subject = failing.length > 0 ? 'what your files reproduced' : 'what failed';
+  const ran = describeWhatRan(
+    after,
+    fixedPairs.map(({ now }) => now),
+  );
+  const subject = failing.length > 0 || failedTests ? 'what your files reproduced' : 'what failed';
   return conclude(
     'fixed',
-    `Fixed: ${subject} at ${ref} ${outcome} (ran ${describeWhatRan(after)})${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
+    `Fixed: ${subject} at ${ref} ${outcome} (ran ${ran})${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
   );
 }
 
@@ -162,7 +169,9 @@ function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, 
   const message = now.failures[0]?.message;
   if (hasHeld(old)) return { kind: 'worse', message: `it ${old?.status} at ${ref}, and now fails: ${message}` };
   const reported = now.failures.find((failure) => !silenced.has(failure));
-  if (reported) return { kind: 'not-fixed', message: reported.message };
+  // Reports list the old failures, so an unchanged one is not repeated.
+  const isAsBefore = old?.failures.some((failure) => failure.message === reported?.message);
+  if (reported) return { kind: 'not-fixed', message: isAsBefore ? `it fails as it did at ${ref}.` : reported.message };
   // Find a newly suppressed failure: its rule has more failures now than were suppressed before. Compare counts by rule, since an edit
   // moves lines.
   const hidden = now.failures.find(
@@ -186,5 +195,6 @@ function behaviourReasons(old: Check, now: Check): readonly VerdictReason[] {
     ),
     ...others,
     ...(now.refusal ? [{ kind: 'note', message: now.refusal } as const] : []),
+    ...(now.info ? [{ kind: 'note', message: `it has a failure of severity \`info\`: ${now.info}` } as const] : []),
   ];
 }

@@ -127,9 +127,9 @@ class Verification implements Comparison {
     if (this.#needsDefaults()) yield this.#defaults();
   }
 
-  /** The default scenarios, which are the slowest, cannot change a verdict that is already `worse`. */
+  /** The default scenarios, which are the slowest, cannot change a verdict that is already `worse`. `--scenario` excludes them. */
   #needsDefaults(): boolean {
-    return this.#specs.length > 0 && verdictOf(this).verdict !== 'worse';
+    return this.#specs.length > 0 && !this.options.drill.scenarios && verdictOf(this).verdict !== 'worse';
   }
 
   #races(): Phase {

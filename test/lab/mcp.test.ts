@@ -146,9 +146,8 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
     text,
     /^Fixed: .+failed at HEAD in 3 of 3 runs, now passed 3 times\..+Keep test\/netsplit\/election\.drill\.exs with the fix\./s,
   );
-  // The README runs both drills of the example.
-  const [ran] = /\(ran .+?\)/.exec(text) ?? assert.fail(text);
-  assert.ok(readFileSync('README.md', 'utf8').includes(ran.replace('(ran 1 drill,', '(ran 2 drills,')), ran);
+  // The default scenarios check none of the example's code.
+  assert.match(text, /\(ran 1 drill and no tests\)/);
   assert.match(text, /^project-learnings\.md: /m);
   assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
   assert.match(messages.join('\n'), /HEAD/);

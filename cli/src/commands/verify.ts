@@ -11,7 +11,7 @@ import { readVerifyOptions, verifyFlags } from '../verify/options';
 import { reportVerdict } from '../verify/report';
 
 const help = `Check a fix: run your race and drill files on the code of a commit and on the working tree, and compare the results.
-Also run the tests and, beside drill files, the default scenarios.
+Also run the tests and, beside drill files and without --scenario, the default scenarios.
 
 Usage: netsplit verify [FLAG…] [FILE[:LINE]…] [--against REF]
 

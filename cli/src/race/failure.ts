@@ -117,6 +117,7 @@ export function jsonFailure(failure: RaceFailure, shown: PathFormatter): object 
     differsInAmount: _amount,
     callsDiffer: _calls,
     evidence: _evidence,
+    run: _run,
     raceFile,
     ...rest
   } = failure;

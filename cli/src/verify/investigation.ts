@@ -12,6 +12,7 @@ import { noColours, oneLine } from '../terminal/text';
 import { maskedDiffLines } from './change';
 import { describeDefaultScenarios } from './default-scenarios';
 import { testCountsOf } from './json';
+import { shownStatusOf } from './status';
 import { reasonLines } from './text';
 
 const maxFilesListed = 20;
@@ -106,16 +107,19 @@ function evidenceLines(failure: Failure): readonly string[] {
 function resultLines(run: VerifyRun): readonly string[] {
   const { checks, tests } = run.after;
   const ids = new Set(fixedChecks(run).map(({ id }) => id));
-  const others = checks.filter(({ id, kind }) => kind !== 'default' && !ids.has(id));
+  const others = checks.filter(({ id, kind }) => kind !== 'default' && !ids.has(id)).map((check) => ({ status: shownStatusOf(check) }));
   const defaults = describeDefaultScenarios(checks);
   const counts = tests && testCountsOf(tests);
   return [
     ...checks
       .filter(({ id }) => ids.has(id))
-      .map(({ name, status, runs }) => `“${name}” ${status}${runs ? ` in ${countWithNoun(runs, 'run')}` : ''}.`),
+      .map(
+        ({ name, status, info, runs }) =>
+          `“${name}” ${info ? 'has only a failure of severity `info`' : status}${runs ? ` in ${countWithNoun(runs, 'run')}` : ''}.`,
+      ),
     ...(others.length > 0
       ? [
-          `Other scenarios of race and drill files: ${describeStatusCounts(countByStatus(['passed', 'survived', 'failed', 'inconclusive', 'skipped'], others))}.`,
+          `Other scenarios of race and drill files: ${describeStatusCounts(countByStatus(['passed', 'survived', 'info', 'failed', 'inconclusive', 'skipped'], others))}.`,
         ]
       : []),
     ...(defaults ? [`Default scenarios: ${defaults}.`] : []),

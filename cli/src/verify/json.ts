@@ -7,6 +7,7 @@ import { jsonPlace } from '../lab/findings';
 import type { Report } from '../output/report';
 import { jsonFailure as jsonRaceFailure } from '../race/failure';
 import { oldFailuresOf } from './old-failures';
+import { shownStatusOf } from './status';
 
 export function jsonVerify(
   report: Report,
@@ -41,9 +42,10 @@ export function jsonVerify(
   };
 }
 
-function jsonResult({ status, reason, runs, failedRuns, failures }: Check, shown: PathFormatter): object {
+function jsonResult(check: Check, shown: PathFormatter): object {
+  const { reason, runs, failedRuns, failures } = check;
   return {
-    status,
+    status: shownStatusOf(check),
     reason,
     runs,
     failedRuns,

@@ -12,7 +12,7 @@ export interface OldFailure extends Place {
   readonly details: readonly string[];
 }
 
-const maxDetails = 4;
+const maxDetails = 6;
 
 export function oldFailuresOf({ checks }: VersionResults, shown: PathFormatter): readonly OldFailure[] {
   return checks

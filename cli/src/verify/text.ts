@@ -9,6 +9,7 @@ import { type Colours, oneLine } from '../terminal/text';
 import { describeDefaultScenarios } from './default-scenarios';
 import { testCountsOf } from './json';
 import { describeOldFailure, oldFailuresOf } from './old-failures';
+import { shownStatusOf } from './status';
 
 const maxRowsInFull = 10;
 const maxReasonsPerKind = 5;
@@ -33,8 +34,8 @@ export function formatVerdict(run: VerifyRun, verdict: Verdict, isVerbose: boole
 function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly SummaryRow[] {
   const former = new Map(before.checks.map((check) => [check.id, check]));
   const written = after.checks.filter(({ kind }) => kind !== 'default');
-  const isTelling = ({ id, status }: Check) =>
-    written.length <= maxRowsInFull || status !== 'passed' || former.get(id)?.status !== 'passed';
+  const isTelling = (check: Check) =>
+    written.length <= maxRowsInFull || shownStatusOf(check) !== 'passed' || former.get(check.id)?.status !== 'passed';
   const listed = isVerbose ? after.checks : written.filter(isTelling);
   const rows = listed.map((check): SummaryRow => {
     const { id, name, status, runs = 0 } = check;
@@ -42,9 +43,9 @@ function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly
     const remarks = [
       (status === 'passed' || status === 'survived') && runs > 1 && `${runs} times`,
       describeFailureRate(check).trim(),
-      old && `${old.status} at ${ref}${describeFailureRate(old)}`,
+      old && `${shownStatusOf(old)} at ${ref}${describeFailureRate(old)}`,
     ];
-    return { status, name, remark: remarks.filter(Boolean).join('; ') };
+    return { status: shownStatusOf(check), name, remark: remarks.filter(Boolean).join('; ') };
   });
   const rest = after.checks.filter((check) => !listed.includes(check));
   const amounts = (isDefault: boolean) =>

@@ -1,6 +1,7 @@
 /** How a failure of `netsplit race` is judged, ranked, placed and worded, on histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { jsonFailure } from '../../../../cli/src/race/failure';
 import type { Answer, Frame, History, Rows, Run, Side, Step, Term } from '../../../../lab/history/race';
 import { orderingTiesOf } from '../../../../lab/oracles/race/harm';
 import { maskSource } from '../../../../lab/oracles/race/secrets';
@@ -347,7 +348,7 @@ test('secrets are compared, and not shown', async () => {
   });
   const call = { kind: 'source', text: 'log_in(password: "hunter2")' };
   const { raceFile, ...shown } = describeFailure('schedule', failed, scenarioOf(call), { a: call.text, b: call.text });
-  assert.doesNotMatch(JSON.stringify(shown), /-key|pw-|hunter2/);
+  assert.doesNotMatch(JSON.stringify(jsonFailure(shown, String)), /-key|pw-|hunter2/);
   assert.ok(shown.differences.includes('users.api_key: ***; in a serial order: another value (***)'));
   assert.ok(shown.raceFileWithheld && raceFile?.text.includes(call.text));
 

@@ -107,10 +107,23 @@ test('documents, backups and redirected output are not sources', () => {
 test('a fix says what ran, and asks for a review only if a note is about a change', () => {
   const conclusionOf = (tests: SuiteResult) =>
     judge({ before: { checks: [failed], tests: suite({ a: true, b: false }) }, after: { checks: [passed], tests } }).conclusion;
-  assert.match(conclusionOf(suite({ a: true, b: false })), /passes \(ran 1 drill and 2 tests\)\.$/);
+  assert.match(conclusionOf(suite({ a: true, b: false })), /passes \(ran 1 drill and 2 tests\), but Shop b fails\.$/);
   assert.match(conclusionOf(suite({ c: true, b: true })), /tests\), with 1 note to review\.$/);
   const checks: Check[] = [passed, { ...passed, id: 'race', kind: 'race' }, { ...passed, id: 'cut', kind: 'default' }];
   assert.match(judge({ after: { checks } }).conclusion, /\(ran 1 race, 1 drill, the default scenarios and no tests\)\.$/);
+});
+
+test('a verdict names the tests that failed', () => {
+  assert.match(judgeTests(suite(mixed), suite({ buys: false, broken: false })).conclusion, /^Worse.+Shop buys and Shop broken fail\)\.$/);
+  const many = suite({ ok: true, a: false, b: false, c: false, d: false, e: false });
+  assert.match(judgeTests(many, many).conclusion, /^Fixed.+, but Shop a, Shop b, Shop c and 2 more tests fail\.$/);
+});
+
+test('a fix does not credit scenarios that checked none of the code', () => {
+  const ranWith = (...others: readonly Check[]) => /\(ran (.+)\)/.exec(judge({ after: { checks: [passed, ...others] } }).conclusion)?.[1];
+  const idle: Check = { ...survived, id: 'kill', kind: 'default' };
+  assert.equal(ranWith(idle, { ...survived, id: 'two' }), '1 drill and no tests');
+  assert.equal(ranWith(idle, { ...passed, id: 'cut', kind: 'default' }), '1 drill, 1 default scenario and no tests');
 });
 
 test('the first note names every edited test file, and a newly refused call gets a note too', () => {

@@ -112,6 +112,16 @@ const readsDeleted = (answer: string) => ({
   calls: [[...callsOf('Shop.delete', ['larger', ':ok']), ...callsOf('Shop.fetch', ['whole', answer], ['whole', answer])]],
 });
 const everWrites = (isProvided: boolean) => ({ basics: [{ what: 'accepts a write', isProvided }] });
+const serialRun = (check: Partial<Check>, order: Run['order']) => (check.inTurn as History).runs.find((run) => run.order === order) as Run;
+/** A race that failed by ending as `ending` does in a serial order. */
+const failedLike = (check: Partial<Check>, ending: Partial<Check>, isRetry?: true) =>
+  failed({
+    ...check,
+    failures: [{ ...failure(isRetry && 'race-done-twice'), run: serialRun(ending, isRetry ? 'a' : 'ab'), ...(isRetry && { isRetry }) }],
+  });
+const receipts = (counts: readonly number[], answers: readonly [Term, Term] = [ok, ok], row = {}) =>
+  race(answers, [0, 0, 0], (calls) => ({ receipts: Array(counts[calls]).fill({ order: '7', ...row }) }));
+const [once, twice] = [receipts([0, 1, 1]), receipts([0, 1, 2])];
 
 const cases: readonly (readonly [verdict: string, title: string, before: readonly Check[], after: readonly Check[]])[] = [
   ['fixed', 'a failure is gone', [failed(), passed(other)], [passed(), passed(other)]],
@@ -177,6 +187,19 @@ const cases: readonly (readonly [verdict: string, title: string, before: readonl
   ['worse', 'a script sees a leader only before the cut', [failed(leaders('true'))], [passed(leaders('false'))]],
   ['worse', 'a refusal ends with the cut', [claimsTwice], [passed(script(['whole', ':ok'], ['larger', ':busy'], ['whole', ':ok']))]],
   ['fixed', 'a deleted value is gone from every node', [failed(readsDeleted('{:ok, 1}'))], [passed(readsDeleted(':error'))]],
+  ['not-reproduced', 'the duplicate no longer needs an overlap', [failedLike(once, twice)], [passed(twice)]],
+  ['not-reproduced', 'so with other answers', [failedLike(once, twice)], [passed(receipts([0, 1, 2], [okWith(1), okWith(2)]))]],
+  ['not-reproduced', 'so with a new column', [failedLike(once, twice)], [passed(receipts([0, 1, 2], [ok, ok], { version: '1' }))]],
+  ['not-reproduced', 'the duplicate no longer needs a crash', [failedLike(twice, receipts([0, 2]), true)], [passed(receipts([0, 2, 4]))]],
+  ['fixed', 'the duplicate is gone', [failedLike(once, twice)], [passed(once)]],
+  ['fixed', 'two whole calls still do what a crash did', [failedLike(twice, receipts([0, 2]), true)], [passed(twice)]],
+  ['fixed', 'only the answers of the race were wrong', [failedLike(lastItem, idempotent)], [passed(lastItem)]],
+  [
+    'fixed',
+    'the update that was lost is now refused, as the file accepts',
+    [failedLike(race([ok, ok], [5, 4, 3]), race([ok, ok], [5, 4, 4]))],
+    [passed({ ...race([ok, error], [5, 4, 4]), acceptUnavailable: 'one at a time' })],
+  ],
   ['worse', 'the calls deadlock', [failed(lastItem)], [passed({ ...lastItem, hangs: ['the calls deadlock'] })]],
 ];
 for (const [verdict, title, before, after] of cases)
@@ -187,6 +210,25 @@ test('the verdict mentions an edited race file, since it may now accept a failur
   const { verdict, reasons } = verdictOf({ ref: 'HEAD', ...versions, problems: [], edited: ['lock.race.exs'] });
   assert.equal(verdict, 'fixed');
   assert.match(reasons[0]?.message ?? '', /lock.race.exs was changed or deleted/);
+});
+
+test('a change that makes the failure normal is inconclusive, and says so', () => {
+  assert.equal(
+    compare([failedLike(once, twice)], [passed(twice)]).conclusion,
+    'Inconclusive: one: the change made the outcome that failed the normal one.',
+  );
+});
+
+test('a failure that is the same in both versions is not repeated', () => {
+  const reasonFor = (now: Check) => compare([failed()], [now]).reasons.map(({ message }) => message);
+  assert.deepEqual(reasonFor(failed()), ['one: it fails as it did at HEAD.']);
+  assert.deepEqual(reasonFor(failed({ failures: [failure(undefined, 'Three winners.')] })), ['one: Three winners.']);
+});
+
+test('a race that is left with a failure of severity info is not said to pass', () => {
+  const { conclusion, reasons } = compare([failed(lastItem)], [passed({ ...lastItem, info: 'A tie.' })]);
+  assert.match(conclusion, /^Fixed: what failed at HEAD no longer fails .+ 1 note to review/);
+  assert.match(reasons[0]?.message ?? '', /A tie\.$/);
 });
 
 test('an interrupted run gives the verdict not-reproduced', () => {
