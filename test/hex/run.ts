@@ -49,7 +49,9 @@ export async function run(root: string, args: readonly string[], expectedStatus:
   assert.equal(psql(postgres, 'postgres', 'SELECT datname FROM pg_database WHERE NOT datistemplate'), 'postgres');
   assert.equal(status, expectedStatus, text);
   const report: Partial<Report> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-  const { findings = [], scenarios = [], drills = [], stores = [] } = report;
+  const { findings = [], drills = [], stores = [] } = report;
+  // These tests ask which scenarios fail the run. They read failures of severity `info` from the findings.
+  const scenarios = (report.scenarios ?? []).map((each) => (each.status === 'info' ? { ...each, status: 'passed' } : each));
   return { text, findings, scenarios, drills, stores, saved: changes.filter((name) => name.endsWith('.exs')) };
 }
 

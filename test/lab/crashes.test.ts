@@ -83,7 +83,7 @@ const expectedVerdicts = {
   'Shop.close(account.id)': 'failed, error race-half-done at close',
   'Shop.transfer(account.id, other.id)': 'failed, error race-done-twice at transfer',
   'Shop.note(account.id)': 'passed',
-  'Shop.rename(account.id)': 'passed, info race-half-done at rename',
+  'Shop.rename(account.id)': 'info, info race-half-done at rename',
   'Shop.archive(account.id)': 'failed, error race-done-twice at archive',
   'Shop.archive_once(account.id)': 'passed',
   'Shop.subscribe_in_task(account.id, inspect(1))': 'failed, error race-half-done at subscribe',

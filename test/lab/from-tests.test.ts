@@ -302,9 +302,9 @@ for (const [name, PATH, skip] of [
       'Carts.only_aliased/1 with itself: failed',
       'Carts.only_captured/1 with itself: failed',
       'Carts.only_configured/1 with itself: failed',
-      'Carts.only_delegated/1 with itself: passed',
+      'Carts.only_delegated/1 with itself: info',
       'Carts.only_inner/1 with itself: failed',
-      'Carts.only_tested/1 with itself: passed',
+      'Carts.only_tested/1 with itself: info',
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
     ]);
     assert.match(messages, /^Carts\.open\/1 after Carts\.fetch\/1 races with itself/m);

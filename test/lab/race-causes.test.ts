@@ -104,10 +104,7 @@ test('race failures get the right severity, location and message', async (t) => 
   });
 
   await t.test('a tie is only `info`, and a harmless difference does not mask a lost update', () => {
-    assert.deepEqual(
-      [at('add_step').severity, at('add_counted_step, the tie').severity, statusOf('add_step/0')],
-      ['info', 'info', 'passed'],
-    );
+    assert.deepEqual([at('add_step').severity, at('add_counted_step, the tie').severity, statusOf('add_step/0')], ['info', 'info', 'info']);
     for (const name of ['add_counted_step', 'toggle_and_count'])
       assert.match(at(name).message, /one of two updates of `counts\.parts` is lost/);
     assert.match(`${at('invoice').severity} ${at('invoice').message}`, /^error .* two `invoices` rows get `number` \d/);

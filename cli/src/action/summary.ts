@@ -29,10 +29,11 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
   ].filter(Boolean);
   const json = status === 0 && name !== 'check' ? JSON.parse(report('json') || '{}') : {};
   const isUnchecked = json.inconclusive || json.summary?.crossed === 0 || (json.scenarios ?? json.drills)?.length === 0;
+  const verdict = json.findings?.length > 0 ? 'has findings that do not fail the step' : verdictsByStatus[status];
   // For `check`, keep the end of the report, which has the most severe findings.
   const details = truncateReport(report('pretty'), name === 'check' ? 'end' : 'start');
   return [
-    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : json.unfinished ? 'stopped at the time budget' : verdictsByStatus[status]}`,
+    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : json.unfinished ? 'stopped at the time budget' : verdict}`,
     '',
     ...(scope.length > 0 ? [scope.join(' '), ''] : []),
     ...(problem ? fencedCodeLines('text', problem) : []),

@@ -24,7 +24,7 @@ function schedulesLine(passed: readonly ScenarioResult[]): string {
   const places = (['two nodes', 'one node'] as const).filter((_, index) =>
     passed.every(({ nodes }) => nodes.includes(index === 0 ? 2 : 1)),
   );
-  return `Covered in the scenarios that passed: the schedules with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}${places.length > 0 ? `, on ${places.join(' and on ')}` : ''}.`;
+  return `Covered in the scenarios that did not fail: the schedules with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}${places.length > 0 ? `, on ${places.join(' and on ')}` : ''}.`;
 }
 
 function crashLines(results: readonly ScenarioResult[], passed: readonly ScenarioResult[]): readonly string[] {
@@ -35,7 +35,7 @@ function crashLines(results: readonly ScenarioResult[], passed: readonly Scenari
   );
   if (withPoints.length > 0)
     return [
-      `Tried ${countWithNoun(crashPointsIn(withPoints), 'crash point')} with a retry, in ${countWithNoun(withPoints.length, 'scenario')} that passed.`,
+      `Tried ${countWithNoun(crashPointsIn(withPoints), 'crash point')} with a retry, in ${countWithNoun(withPoints.length, 'scenario')} that did not fail.`,
       ...untried,
     ];
   if (whyNot.length === passed.length) return untried;

@@ -4,12 +4,12 @@ import type { Scenario } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
-import { countByStatus } from '../lab/text';
 import type { Report } from '../output/report';
 import { jsonFunctionCoverage } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
-import { coverageLines, notComparedNotes, raceStatuses } from './text';
+import { countRacesByStatus, shownStatusOf } from './status';
+import { coverageLines, notComparedNotes } from './text';
 
 export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
@@ -30,7 +30,7 @@ export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter)
     ...jsonFunctionCoverage(race.checked, shown),
     coverage: coverageLines({ ...race, unexercised: [] }, shown),
     ...(race.stopped && { stopped: race.stopped }),
-    summary: { ...summary, scenarios: countByStatus(raceStatuses, race.results) },
+    summary: { ...summary, scenarios: countRacesByStatus(race.results) },
   };
 }
 
@@ -40,5 +40,6 @@ export function jsonScenario({ id, name, place }: Scenario, shown: PathFormatter
 
 export function jsonResult({ scenario, failures, notCompared = [], refusal, ...rest }: ScenarioResult, shown: PathFormatter): object {
   const notes = [...(refusal ? [refusal] : []), ...rest.notes, ...notComparedNotes(notCompared)];
-  return { ...jsonScenario(scenario, shown), ...rest, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
+  const status = shownStatusOf({ ...rest, failures });
+  return { ...jsonScenario(scenario, shown), ...rest, status, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
 }

@@ -14,6 +14,7 @@ export function nextStep({ race, report, results }: RaceSummary, ending: NextSte
   if (race.stopped) return 'Run it again for the rest.';
   if (unchecked) return 'Name calls of your application with `--call`.';
   if (has('inconclusive')) return `Remove what made it inconclusive. ${rerunAdvice(ending)}`;
+  if (has('info') && report.summary.info > 0) return 'Read what it found. With `--fail-on info`, such a finding fails the run.';
   if (results.length === 0) return `Without \`${change ? '--changed-since' : '--shard'}\`, all races run.`;
   const covers = '`--verbose` says what a pass covers.';
   const others = writers.total - writers.raced;

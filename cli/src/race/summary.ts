@@ -15,11 +15,12 @@ import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
 import { mostSeriousFirst, raceFindingsOf } from './findings';
 import { overviewLines } from './overview';
+import { shownStatusOf } from './status';
 import { acceptedFailureLines, findingTexts, refusalLines } from './text';
 import { describeBudgetCoverage } from './unfinished';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
-const statusOrder = ['failed', 'inconclusive', 'fixed', 'known', 'passed', 'not-run', 'skipped'] as const;
+const statusOrder = ['failed', 'inconclusive', 'fixed', 'known', 'info', 'passed', 'not-run', 'skipped'] as const;
 
 type ReportedScenario = Omit<ScenarioResult, 'status'> & { readonly status: (typeof statusOrder)[number] };
 
@@ -48,7 +49,8 @@ export function summarise(race: RaceReport, report: Report, unfixed: Report = re
   const [left, found] = [idsIn(report), idsIn(unfixed)];
   const results = race.results.map((result): ReportedScenario => {
     const { id } = result.scenario;
-    return result.status !== 'failed' || left.has(id) ? result : { ...result, status: found.has(id) ? 'fixed' : 'known' };
+    if (result.status !== 'failed' || left.has(id)) return { ...result, status: shownStatusOf(result) };
+    return { ...result, status: found.has(id) ? 'fixed' : 'known' };
   });
   return { race, report, results: results.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status)) };
 }
@@ -111,6 +113,7 @@ function remarkOn(
   { status, reason, scenario, schedules, crashes = 0, returned }: ReportedScenario,
   { checked }: RaceReport,
 ): string | undefined {
+  if (status === 'info') return 'it reproduced a failure of that severity';
   if (status !== 'passed') return reason === checked.unchecked ? undefined : reason?.split('\n')[0];
   return [
     scenario.crashes !== 'only' && countWithNoun(schedules, 'order'),
@@ -208,13 +211,14 @@ function outcomeOf({ race, results }: RaceSummary): string {
   // Do not claim "All" if a left-out group has no statements. Such a group is a request or event whose write was raced without the check
   // that precedes it.
   const isWhole = !race.checked.writes?.leftOut.some(({ reason, statements }) => statements === 0 && !nonGapReasons.includes(reason));
-  const { failed = 0, passed = 0, fixed = 0, known = 0 } = countByStatus(statusOrder, results);
+  const { failed = 0, info = 0, passed = 0, fixed = 0, known = 0 } = countByStatus(statusOrder, results);
   const kind = results.every(({ scenario }) => scenario.place?.path.endsWith('.race.exs')) ? 'saved race' : 'race';
   const share = (amount: number) =>
     results.length === 1
       ? `The ${kind}`
       : `${amount === results.length && isWhole ? 'All' : `${amount} of`} ${countWithNoun(results.length, kind)}`;
   if (failed > 0) return `${share(failed)} ${fixed > 0 ? 'failed and got no fix' : 'failed'}`;
+  if (info > 0) return `${share(info)} reproduced a failure of severity \`info\``;
   if (fixed + known > 0) return `No ${fixed > 0 ? 'other' : 'new'} failure`;
   if (passed > 0) return `${share(passed)} passed`;
   return results.length === 0 ? 'No race ran' : 'No race has a result';

@@ -5,7 +5,7 @@ import { firstLineOf, sharedReasons } from '../../../core/text/race-reasons';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';
-import { countByStatus, describeStatusCounts } from '../lab/text';
+import { describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { changedSinceLines, describeChangedSinceScope } from './change';
@@ -14,6 +14,7 @@ import { crashPointsIn, isInterleaved, scheduleAndCrashCoverageLines } from './c
 import { findingText } from './failure';
 import { mostSeriousFirst } from './findings';
 import { findFixesAdvice } from './fix/next-command';
+import { countRacesByStatus, shownStatusOf } from './status';
 
 const maxListed = 10;
 
@@ -24,15 +25,15 @@ export function findingTexts(report: Report, shown: PathFormatter, colours: Colo
 export function formatRace(report: Report, race: RaceReport, shown: PathFormatter, colours: Colours, width: number): string {
   const texts = findingTexts(report, shown, colours, width).map((text) => `${text}\n\n`);
   // List passing race files by name: a user who has just fixed one will look for it.
-  const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
-    status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
+  const passed = race.results.flatMap(({ scenario: { name, place }, ...result }) =>
+    shownStatusOf(result) === 'passed' && place?.path.endsWith('.race.exs')
+      ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)]
+      : [],
   );
   if (!race.fixes) texts.push(...findFixesAdvice(report).map((line) => `${line}\n\n`));
   if (texts.length > 0 && passed.length > 0) texts.push(`${truncateList(passed).join('\n')}\n\n`);
   return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...[...coverageLines(race, shown), ...(report.howToGoOn ? [report.howToGoOn] : [])].map(oneLine)].join('\n')}\n`;
 }
-
-export const raceStatuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
 export function describeScenarioTotals({ results, checked: { writes, change } }: RaceReport): string {
@@ -44,7 +45,7 @@ export function describeScenarioTotals({ results, checked: { writes, change } }:
     ...(interleaved.length > 0 ? [countWithNoun(schedules, 'schedule')] : []),
     ...(points > 0 || interleaved.length === 0 ? [countWithNoun(points, 'crash point')] : []),
   ].join(', ');
-  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeStatusCounts(countByStatus(raceStatuses, results))}`;
+  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeStatusCounts(countRacesByStatus(results))}`;
   const leftOut = [change && describeChangedSinceScope(change, results.length > 0), describeUnracedWrites(writes)]
     .filter(Boolean)
     .join('; ');

@@ -22,7 +22,8 @@ export interface Failure extends Place {
 }
 
 export interface ScenarioResult extends Scenario {
-  readonly status: 'passed' | 'survived' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
+  /** `info`: a race reproduced a failure, but only of that severity. */
+  readonly status: 'passed' | 'survived' | 'info' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
   readonly failures: readonly Failure[];
 }
 

@@ -7,7 +7,15 @@ export interface ItemResult<Result> {
   readonly result: Result;
 }
 
-const statusesWorstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive', 'not-run', 'skipped', 'survived', 'passed'];
+const statusesWorstFirst: readonly ScenarioResult['status'][] = [
+  'failed',
+  'inconclusive',
+  'info',
+  'not-run',
+  'skipped',
+  'survived',
+  'passed',
+];
 
 /**
  * Returns the worst result for the page's item. If the item is gone, matches by scenario name instead: a fix changes the SQL that a test

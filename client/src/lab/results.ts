@@ -6,7 +6,7 @@ import type { Job } from './jobs';
 import { resultFor } from './later-run';
 import type { FailureOf, Presenter, ResultOrigin } from './presenter';
 import type { Squiggles } from './squiggles';
-import { childrenOf, isBuiltInDrill, kindOf, markSurvived, rootOf, type TestTree, withDescendants } from './tree';
+import { childrenOf, isBuiltInDrill, kindOf, markStatus, rootOf, type TestTree, withDescendants } from './tree';
 
 export interface ResultViews<Shown> {
   readonly tree: TestTree;
@@ -84,7 +84,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
     if (!item) return;
     results.set(id, result);
     write(presenter.linesOf(result).join('\n  '), item);
-    markSurvived(item, status === 'survived');
+    markStatus(item, status);
     const page = presenter.pageOfResult?.(originOf(item), result);
     if (page) {
       pages.set(item.id, page);
@@ -100,7 +100,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
       run.errored(item, new TestMessage(`Inconclusive: ${presenter.reasonOf(result)}`), durationMs);
     else if (status === 'passed') run.passed(item, durationMs);
     else run.skipped(item);
-    if (status === 'passed' || status === 'survived') squiggles.clear((other) => other === item.id);
+    if (status === 'passed' || status === 'survived' || status === 'info') squiggles.clear((other) => other === item.id);
     updatePage();
   }
 
@@ -179,7 +179,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
       const item = items.get(id);
       if (reason === undefined || !item || result.status !== 'passed') continue;
       results.set(id, { ...result, status: 'survived', reason });
-      markSurvived(item, true);
+      markStatus(item, 'survived');
       run.skipped(item);
     }
   }
@@ -194,7 +194,9 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
     const message = `Inconclusive: ${problems.join('\n')}`;
     write(message);
     const isJudged = (item: TestItem) =>
-      [...results.values()].some(({ id, status }) => items.get(id) === item && (status === 'passed' || status === 'failed'));
+      [...results.values()].some(
+        ({ id, status }) => items.get(id) === item && (status === 'passed' || status === 'info' || status === 'failed'),
+      );
     for (const item of job.unwritten ? [job.unwritten] : job.targets) if (!isJudged(item)) run.errored(item, new TestMessage(message));
   }
 
@@ -246,6 +248,7 @@ function statusCountLines(results: readonly ScenarioResult[]): readonly string[]
   const labels: Readonly<Record<ScenarioResult['status'], string>> = {
     failed: 'Failed',
     inconclusive: 'Inconclusive',
+    info: 'Reproduced a failure of severity info',
     'not-run': 'Not run',
     skipped: 'Skipped',
     survived: 'Checked none of your code',

@@ -18,7 +18,7 @@ import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
 import type { JobOutcome, ReportProgress, Runner } from './runner';
 import { type RunKind, runKinds, tools } from './tools';
-import { markSurvived, rootOf, type TestTree } from './tree';
+import { markStatus, rootOf, type TestTree } from './tree';
 
 interface RunDependencies {
   readonly context: ExtensionContext;
@@ -97,7 +97,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
 
     const run = controller.createTestRun(request);
     for (const item of jobsNow().flatMap(({ targets }) => targets)) {
-      markSurvived(item, false);
+      markStatus(item, 'not-run');
       run.enqueued(item);
     }
     const endings: Record<RunKind, JobOutcome[]> = { race: [], drill: [], twoNodes: [] };

@@ -43,15 +43,15 @@ export const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.]
 const isWatched = (uri: Uri): boolean =>
   uri.scheme === 'file' && (isLabFile(uri) || isManifestOrConfig(uri)) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
 
-const survivedMark = ' (survived, nothing checked)';
+const marksByStatus: Readonly<Record<string, string>> = { survived: ' (survived, nothing checked)', info: ' (a failure of severity info)' };
 
 /**
- * Adds or removes the "survived" suffix, since the Testing view has no state between passed and skipped. It goes in the label because a
+ * Adds or removes the suffix of a status, since the Testing view has no state between passed and skipped. It goes in the label because a
  * screen reader would read a description instead of the label.
  */
-export function markSurvived(item: TestItem, hasSurvived: boolean): void {
-  const label = item.label.endsWith(survivedMark) ? item.label.slice(0, -survivedMark.length) : item.label;
-  item.label = hasSurvived ? label + survivedMark : label;
+export function markStatus(item: TestItem, status: string): void {
+  const former = Object.values(marksByStatus).find((mark) => item.label.endsWith(mark));
+  item.label = (former ? item.label.slice(0, -former.length) : item.label) + (marksByStatus[status] ?? '');
 }
 
 export interface TestTree extends Disposable {

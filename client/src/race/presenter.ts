@@ -41,7 +41,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
     linesOf: ({ name, status, reason, failures, schedules, crashes, notes }) => [
-      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${describeRunCounts(schedules, crashes)}` : `: ${reason}`}`,
+      `${name}: ${status === 'passed' ? 'no failure' : status === 'info' ? 'a failure of severity info' : status.replace('-', ' ')}${reason === undefined ? ` after ${describeRunCounts(schedules, crashes)}` : `: ${reason}`}`,
       ...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]),
       ...notes,
     ],
@@ -94,7 +94,7 @@ function pageOf({ root, item }: ResultOrigin, { name, notes, path, line }: RaceR
 }
 
 function describeAttempts({ status, schedules, crashes, nodes, accepted }: RaceResult): readonly string[] {
-  if (status !== 'passed') return [];
+  if (status !== 'passed' && status !== 'info') return [];
   const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
   return [
     ...(nodes.length > 0 ? [`The two calls ran in ${countWithNoun(schedules, 'order')}, ${where}.`] : []),

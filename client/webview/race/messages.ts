@@ -71,7 +71,7 @@ export interface Fix {
 
 /** A run of the scenario that had no failure. */
 export interface NonFailingOutcome {
-  readonly status: 'passed' | 'survived' | 'skipped' | 'inconclusive' | 'not-run';
+  readonly status: 'passed' | 'survived' | 'info' | 'skipped' | 'inconclusive' | 'not-run';
   readonly reason?: string;
   /** Overrides the default message for the status. */
   readonly verdict?: string;

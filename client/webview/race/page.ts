@@ -34,6 +34,7 @@ function pageView(page: Page): TemplateResult | typeof nothing {
 const verdicts: Readonly<Record<NonFailingOutcome['status'], string>> = {
   passed: 'Passed: nothing that was tried shows a failure.',
   survived: 'Survived, but your own code went unchecked.',
+  info: 'Not a pass: the race reproduced a failure of severity info.',
   skipped: 'Not a pass: the race was skipped.',
   inconclusive: 'Inconclusive: the race could not tell.',
   'not-run': 'Not run.',

@@ -52,11 +52,11 @@ test('a crash and an interleaving of the same call are saved as separate race fi
 
 test('a pass says how many crash points were tried, or why none was', () => {
   assert.deepEqual(crashLines([racedAndCrashedResult(2), crashOnlyResult(1), racedAndCrashedResult(0)]), [
-    'Tried 3 crash points with a retry, in 2 scenarios that passed.',
+    'Tried 3 crash points with a retry, in 2 scenarios that did not fail.',
   ]);
   assert.match(crashLines([racedAndCrashedResult(0)]).join(), /^Tried 0 crash points\. A call is killed only /);
   assert.deepEqual(crashLines([racedAndCrashedResult(1), result({}), result({}), result({ hasEffects: true })]), [
-    'Tried 1 crash point with a retry, in 1 scenario that passed.',
+    'Tried 1 crash point with a retry, in 1 scenario that did not fail.',
     'Crashes were not tried in 2 scenarios, because a race file needs `version 2` for it.',
     'Crashes were not tried in 1 scenario, because of `crashes false`.',
   ]);

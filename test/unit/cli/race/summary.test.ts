@@ -45,6 +45,14 @@ test('a passing summary shows the return values, and advises --from-tests only w
   assert.match(textOf([pay], { hasDatabase: true }), /\n`netsplit race --from-tests` .+ other 2 functions/);
 });
 
+test('a race that reproduced a failure of severity info is not called passed', () => {
+  const lost = result('pay', { failures: [{ severity: 'info' } as ScenarioResult['failures'][number]] });
+  const text = textOf([lost]);
+  assert.match(text, /^ {2}info {2}pay .+\n\nThe race reproduced a failure of severity `info`\./);
+  assert.doesNotMatch(text, /passed/);
+  assert.match(textOf([lost, result('ship')]), /^1 of 2 races reproduced a failure/m);
+});
+
 test('the summary of a long run lists only scenarios that did not pass, and gaps that the user can close', () => {
   const group = { statements: 1, tables: [], reason: 'process' } as const;
   const leftOut = [{ ...group, name: 'Shop.sync/0' }, { ...group, name: 'Shop.seed/0', reason: 'other-shard' } as const];
