@@ -3,7 +3,7 @@
  * at a usage error.
  */
 import assert from 'node:assert/strict';
-import { cpSync } from 'node:fs';
+import { cpSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
@@ -37,6 +37,7 @@ test('help for shared flags and exit statuses is identical across commands, exce
 
 test('all commands reject the same usage errors with the same message and status 2', async (t) => {
   const cwd = repository(t);
+  symlinkSync('app/mix.exs', path.join(cwd, 'link.json'));
   const mistakes: readonly (readonly [string, RegExp, (readonly string[])?])[] = [
     ['--fromat json', /^unknown flag `--fromat`\. Did you mean `--format`\?$/],
     ['--json', /^unknown flag `--json`\. Did you mean `--format json`\?$/],
@@ -55,6 +56,13 @@ test('all commands reject the same usage errors with the same message and status
     ['--output-file json:none/out', /^the report cannot be written to `none\/out`: does not exist\.$/],
     ['--output-file json:out --write-baseline out', /^`--write-baseline` and `--output-file` name the same file, `out`\.$/],
     ['app.log --output-file json:app.log', /^an argument and `--output-file` name the same file, `app\.log`\.$/],
+    ['--output-file json:app/mix.exs', /^`--output-file` takes the path to write the report to, and `app\/mix\.exs` is source or settings/],
+    ['--write-baseline app/lib/elapsed.ex', /`app\/lib\/elapsed\.ex` is source or settings/],
+    ['--write-baseline .netsplit.json', /`\.netsplit\.json` is source or settings/],
+    ['--write-baseline compose.yaml', /`compose\.yaml` is source or settings/],
+    ['--html app/a.drill.exs', /`app\/a\.drill\.exs` is source or settings/, ['drill']],
+    ['--history app/a.race.exs', /`app\/a\.race\.exs` is source or settings/, ['drill']],
+    ['--output-file json:link.json', /`link\.json` is source or settings/],
     ['--baseline a --write-baseline b', /^`--baseline` cannot be combined with `--write-baseline`\.$/],
     ['--baseline none.json', /^the baseline `none\.json` cannot be read/],
     ['--rule none=off', /^`--rule none=off`: there is no rule `none`\./],

@@ -15,7 +15,19 @@ export const outputNameByFlag = {
   'output-file': 'the report',
 };
 
-/** Throws a `Failure` if an output file is not writable, or if the command line also names it as an input or as another output. */
+/** Matches the names of source files and settings. A flag that is taken for a switch gets such an argument as its path. */
+const projectFilePatterns: readonly RegExp[] = [
+  /\.(?:exs?|[hl]?eex|livemd|[ehxy]rl|app\.src|[cm]?[jt]sx?|css|sql|sh|lock|ya?ml|toml|config|env|dockerfile|code-workspace)$/i,
+  /^(?:\.netsplit|package|package-lock|settings|tasks|launch|\.?mcp)\.json$/i,
+  /^(?:\.env|dockerfile|containerfile|vm\.args|makefile|\.tool-versions|\.gitignore)(?:\.|$)/i,
+];
+
+const isProjectFile = (file: string): boolean => projectFilePatterns.some((pattern) => pattern.test(path.basename(file)));
+
+/**
+ * Throws a `Failure` if an output file is not writable, is source or settings, or if the command line also names it as an input or as
+ * another output.
+ */
 export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
   if (!Object.keys(outputNameByFlag).some(parsed.has)) return;
   const named = new Map(parsed.positionals.map((file) => [tryResolveTarget(path.resolve(cwd, file), cwd), 'an argument']));
@@ -27,6 +39,8 @@ export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
       writeOrFail(what, file, cwd, (absolute) => checkWritable(absolute, cwd));
       const place = tryResolveTarget(path.resolve(cwd, file), cwd);
       if (named.has(place)) throw new Failure(`${named.get(place)} and \`--${flag}\` name the same file, \`${file}\`.`);
+      if (isProjectFile(file) || isProjectFile(place))
+        throw new Failure(`\`--${flag}\` takes the path to write ${what} to, and \`${file}\` is source or settings. Name another file.`);
       named.set(place, `\`--${flag}\``);
     }
   }
