@@ -1,5 +1,6 @@
 /** The entry point of `dist/lab.js`. Lab commands load this bundle on demand: see `cli/src/lab/load.ts`. */
 
+export { setSecretValues } from '../core/text/mask-values';
 export { drill, drillMixEnv } from './drill/drill';
 export { judge } from './drill/judge/judge';
 export { htmlOf } from './drill/picture/document';

@@ -1,4 +1,5 @@
 /** Hides cookies, passwords, tokens and the credentials of URLs in text that is shown. */
+import { maskValuesWith } from './mask-values';
 
 export const secretPlaceholder = '***';
 
@@ -56,11 +57,16 @@ export function mask(text: string): string {
 export function maskWith(text: string, hide: (secret: string) => string): string {
   return secretPatterns.reduce(
     (masked, secret) => masked.replace(secret, (all, before: string) => before + hide(all.slice(before.length))),
-    text,
+    maskValuesWith(text, hide),
   );
+}
+
+/** Replaces only the secrets whose values are known. Unlike `mask`, it is safe for any text, such as advice or a whole report. */
+export function maskValues(text: string): string {
+  return maskValuesWith(text, () => secretPlaceholder);
 }
 
 /** Masks a line of Elixir only if it has a quote or mentions a cookie. Code such as `token: token` contains no literal secret. */
 export function maskElixir(line: string): string {
-  return /cookie|["']/i.test(line) ? mask(line) : line;
+  return /cookie|["']/i.test(line) ? mask(line) : maskValues(line);
 }

@@ -1,6 +1,7 @@
 /** The entry point of `netsplit drill --from-tests`, which runs the steps of the project's tests on two nodes. */
 import path from 'node:path';
 import { mask } from '../../core/text/mask';
+import { maskData } from '../../core/text/mask-data';
 import { LabError } from '../error';
 import { openLab } from '../lab';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
@@ -65,6 +66,4 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
 /** Fields that are not masked, because they are identifiers or the user's own source. */
 const unmaskedFields = new Set(['id', 'path', 'before', 'after']);
 
-function maskStrings<Data>(data: Data): Data {
-  return JSON.parse(JSON.stringify(data), (key, value) => (typeof value === 'string' && !unmaskedFields.has(key) ? mask(value) : value));
-}
+const maskStrings = <Data>(data: Data): Data => maskData(data, mask, unmaskedFields);

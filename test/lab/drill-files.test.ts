@@ -48,3 +48,13 @@ test('Ctrl-C still writes --history and --html, --render reproduces the report, 
     JSON.parse(read(history)).drills[0].clusters[0].events.find(({ type }: { type: string }) => type === 'expected').observed.text;
   assert.deepEqual(['h.json', 'again.json'].map(expectedIn), ['["a\\n1"]', '["a\\n1"]']);
 });
+
+test('Ctrl-C before any result leaves the files of an earlier run alone', async () => {
+  const files = ['old.json', 'old.html', 'old.sarif'];
+  for (const file of files) writeFileSync(path.join(root, file), 'earlier');
+  const outputs = ['--history', 'old.json', '--html', 'old.html', '--output-file', 'sarif:old.sarif'];
+  const { status, stderr, report } = await interrupted('"started"', ['--nodes', '2', '--setup', 'Process.sleep(:infinity)', ...outputs]);
+  assert.deepEqual([status, report.stopped], [2, 'interrupted'], stderr);
+  assert.deepEqual(files.map(read), ['earlier', 'earlier', 'earlier']);
+  assert.match(stderr, /no output file was written/);
+});

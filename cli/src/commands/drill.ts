@@ -32,6 +32,7 @@ import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
+import { hasResult } from '../lab/summary';
 import { formatHelpColumns, type ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -142,8 +143,10 @@ async function reportDrills(
   { lab, report: reporter }: LabCommandContext,
   known?: readonly CauseCandidate[],
 ): Promise<ExitStatus> {
-  const unwritten = writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
   const verdicts = histories.map((history) => judgeDrill(history, root, lab));
+  const isInterrupted = !parsed.has('render') && histories.some(({ stopped }) => stopped?.why === 'interrupted');
+  const keepsFiles = isInterrupted && !verdicts.some(({ result }) => result.scenarios.some(hasResult));
+  const unwritten = keepsFiles ? [] : writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
   const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
   const candidates = known ?? (hasFailed ? await findCauseCandidates(root, parsed.value('config'), host) : []);
   const drills = verdicts.map((verdict) => withPossibleCauses(verdict, candidates, root, createPathFormatter(host.cwd, root), lab));
@@ -153,8 +156,8 @@ async function reportDrills(
       drills.map(({ picture }) => picture()),
       sourceLinks(host, root),
     );
-  const undrawn = writeFileForFlag(parsed, 'html', html, host.cwd);
-  const written = undrawn.length === 0 ? parsed.value('html') : undefined;
+  const undrawn = keepsFiles ? [] : writeFileForFlag(parsed, 'html', html, host.cwd);
+  const written = !keepsFiles && undrawn.length === 0 ? parsed.value('html') : undefined;
   const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? writeTimelineToCache(html(), root, host.env) : written;
   const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
   const long: ReportWording = {
@@ -178,6 +181,7 @@ async function reportDrills(
     problems: [...problems, ...unwritten, ...undrawn],
     whyInconclusive: (all) => whyInconclusive(all, results, problems),
     hasStopped: firstStopReason(drills) !== undefined,
+    keepsFiles,
     ...(parsed.has('verbose') ? long : short),
     json: (all, shown) => ({ ...jsonDrillReport(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
   });

@@ -1,5 +1,6 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
+import { maskValues } from '../../../core/text/mask';
 import type { RaceReport } from '../../../lab/race/result';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
@@ -7,6 +8,7 @@ import { sharedLabFlags } from '../lab/flags';
 import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
+import { hasResult } from '../lab/summary';
 import type { ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { Report } from '../output/report';
@@ -82,7 +84,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
     const keep = (found: Report, shown: PathFormatter) =>
       parsed.values('output-file').some((value) => value.startsWith('pretty:'))
         ? undefined
-        : keepFullReport(long.pretty(found, shown, noColours), host.env);
+        : keepFullReport(maskValues(long.pretty(found, shown, noColours)), host.env);
     const ending: NextStepContext = { kind: 'race', parsed, host, root: result.root, saved: [] };
     const short: ReportWording = {
       ran: (found) => verdictOf(summarise(result, found, tried?.found)),
@@ -99,6 +101,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
       whyInconclusive: (found) => whyInconclusive(summarise(result, found, tried?.found), problems),
       unfinished: unfinishedOf(result, ending),
       hasStopped: result.stopped !== undefined,
+      keepsFiles: result.stopped === 'interrupted' && !result.results.some(hasResult),
       ...(parsed.has('verbose') ? long : short),
       json: (found, shown) => jsonRace(found, result, shown),
     };

@@ -6,6 +6,7 @@ import { type Command, type CommandDefinition, defineCommand } from '../commands
 import { Failure } from '../failure';
 import { createPathFormatter, type PathFormatter, relativePath } from '../files/shown-paths';
 import { formatOf, type ParsedArguments } from '../options/arguments';
+import { outputNameByFlag } from '../options/output-paths';
 import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
 import { describeFindings, type Findings, type ProblemNote, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -15,6 +16,7 @@ import { type LabFormat, labFormats } from './flags';
 import { withLab } from './load';
 import { writeEvent } from './progress';
 import { type LabProject, projectAndFiles } from './project';
+import { maskJson, withMaskedNotes } from './secrets';
 
 /** A reason that a run cannot count as a pass, even without findings. */
 export interface Problem {
@@ -25,6 +27,8 @@ export interface Problem {
 export interface LabOutcome extends RunOccurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
+  /** Whether the run was interrupted before it had a result. The output files then keep what an earlier run wrote. */
+  readonly keepsFiles: boolean;
   /** Set if the time budget ended the run. `coverage` then opens the conclusion, and `next` says how to run the rest. */
   readonly unfinished?: { readonly coverage: string; readonly next: string } | undefined;
   /** Merges findings that share a cause. Runs after suppression comments and the baseline have been applied. */
@@ -73,7 +77,8 @@ interface LabCommand extends Omit<CommandDefinition, 'run'> {
 export function labCommand({ name, run, ...definition }: LabCommand): Command {
   return defineCommand({
     ...definition,
-    async run(parsed, host) {
+    async run(parsed, unmasked) {
+      const host = withMaskedNotes(unmasked);
       const format = formatOf(parsed, labFormats, 'pretty');
       try {
         return await withLab(host, async (lab) => {
@@ -142,6 +147,7 @@ async function openLabReporter(
         problems,
         statesProblems: outcome.statesProblems,
         hasStopped: outcome.hasStopped,
+        keepsFiles: outcome.keepsFiles,
         howToGoOn: outcome.unfinished?.next,
         fold: outcome.fold,
         conclusion: (_, counted) => conclusionOf(outcome, counted),
@@ -149,10 +155,12 @@ async function openLabReporter(
         remarks: (report) => outcome.coverage(shown, report),
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
         next: outcome.next,
-        json: (report) => `${JSON.stringify(json(report), null, 2)}\n`,
+        json: (report) => `${JSON.stringify(maskJson(json(report)), null, 2)}\n`,
       },
       format === 'events' || outcome.isReplaced ? undefined : format,
     );
+    if (outcome.keepsFiles && Object.keys(outputNameByFlag).some(parsed.has))
+      host.note('the run was interrupted before it had a result, so no output file was written.');
     const said = problems.length > 0 && { problems: problems.map(({ message }) => message) };
     if (format === 'events') writeEvent(host, { type: 'report', ...json(written.report), ...said });
     return written;

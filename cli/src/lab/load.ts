@@ -1,17 +1,26 @@
 /** Loads the lab, which is a bundle of its own so that other commands start without it. Import only types from `lab` elsewhere. */
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { maskValues } from '../../../core/text/mask';
+import { setSecretValues } from '../../../core/text/mask-values';
+import { secretValuesOf } from '../../../host/secret-values';
 import type * as Lab from '../../../lab/index';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 
-/** Loads the lab and calls `use` with it. Rethrows a `LabError` as a `Failure`, which gives exit status 2. */
-export async function withLab<T>(host: Pick<Host, 'bundles'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {
+/**
+ * Loads the lab and calls `use` with it. From then on, both bundles mask the values of secret variables. Rethrows a `LabError` as a
+ * `Failure`, which gives exit status 2.
+ */
+export async function withLab<T>(host: Pick<Host, 'bundles' | 'env'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {
   const bundle = path.join(host.bundles, 'lab.js');
   const lab: typeof Lab = createRequire(bundle)(bundle);
+  const secrets = secretValuesOf(host.env);
+  setSecretValues(secrets);
+  lab.setSecretValues(secrets);
   try {
     return await use(lab);
   } catch (error) {
-    throw error instanceof lab.LabError ? new Failure(error.message) : error;
+    throw error instanceof lab.LabError ? new Failure(maskValues(error.message)) : error;
   }
 }

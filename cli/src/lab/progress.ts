@@ -3,6 +3,7 @@
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
+import { maskJson } from './secrets';
 
 export type LabEvent =
   | { readonly type: 'planned'; readonly root: string }
@@ -32,7 +33,7 @@ export interface LabProgressReporter<Event> {
 }
 
 export function writeEvent(host: Pick<Host, 'stdout'>, event: object): void {
-  host.stdout.write(`${JSON.stringify(event)}\n`);
+  host.stdout.write(`${JSON.stringify(maskJson(event))}\n`);
 }
 
 /** Returns a function that is true at most once per interval, and never during the first. */

@@ -1,5 +1,6 @@
 /** Helpers for the short summary of a race or a drill: a row for each scenario, the coverage gaps, and the verdict. */
 
+import { isOneOf } from '../../../core/text/one-of';
 import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
@@ -12,6 +13,9 @@ export interface SummaryRow {
   readonly notes?: readonly string[];
 }
 
+/** Whether a scenario was judged, rather than skipped, cut short or inconclusive. */
+export const hasResult = ({ status }: Pick<SummaryRow, 'status'>): boolean => isOneOf(status, 'passed', 'survived', 'failed');
+
 /** A longer name overflows its column instead of widening it for all rows. */
 const maxNameWidth = 50;
 
@@ -21,6 +25,7 @@ export function rowLines(rows: readonly SummaryRow[], colours: Colours): readonl
     passed: colours.green,
     fixed: colours.green,
     inconclusive: colours.yellow,
+    info: colours.yellow,
   };
   const statusWidth = Math.max(0, ...rows.map(({ status }) => status.length));
   const nameWidth = Math.max(0, ...rows.map(({ name }) => (name.length > maxNameWidth ? 0 : name.length)));

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { UserSettings } from '../../../core/lint/configuration';
 import type { Severity } from '../../../core/lint/rule';
+import { maskValues } from '../../../core/text/mask';
 import type { Cache } from '../cache/index';
 import { Failure } from '../failure';
 import { type FormatName, formats } from '../format/formats';
@@ -28,6 +29,8 @@ export interface CommandOutcome {
   readonly statesProblems?: boolean | undefined;
   /** Whether the run ended early. Its findings are then incomplete, and must not be saved as a baseline. */
   readonly hasStopped?: boolean;
+  /** Whether the run was interrupted before it had a result. The output files then keep what an earlier run wrote. */
+  readonly keepsFiles?: boolean | undefined;
   readonly howToGoOn?: string | undefined;
   /** Merges findings that share a cause. Runs after the baseline has been applied. */
   readonly fold?: ((findings: Findings) => Findings) | undefined;
@@ -81,6 +84,7 @@ export function openReporter(
         problems = [],
         statesProblems,
         hasStopped,
+        keepsFiles,
         howToGoOn,
         fold,
         conclusion,
@@ -100,14 +104,17 @@ export function openReporter(
         conclusion: conclusion(counted.summary, counted),
         isInconclusive: isInconclusive?.(counted) ?? false,
       };
-      const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
+      // `json` masks its own fields, because some of them are source text.
+      const textOf = (name: FormatName, colours: Colours) =>
+        name === 'json' ? json(report) : maskValues({ ...formats, pretty }[name](report, colours));
 
       for (const { path: file, position, message } of statesProblems ? [] : problems)
         host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty')
         host.note([report.conclusion, ...remarks(report), ...(howToGoOn ? [howToGoOn] : [])].join('\n'));
-      writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
+      if (!keepsFiles)
+        writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
       // A failing finding gives status 1, even if other parts of the run could not finish.
       return { report, status: exitStatusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },

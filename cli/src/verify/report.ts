@@ -3,6 +3,7 @@ import type { Verdict, VerifyRun } from '../../../lab/verify/result';
 import type { KnowledgeBase } from '../design/knowledge-base';
 import { createPathFormatter } from '../files/shown-paths';
 import type { LabCommandContext } from '../lab/command';
+import { hasResult } from '../lab/summary';
 import type { ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
@@ -36,6 +37,7 @@ export async function reportVerdict(
     problems: status === 0 ? [] : [{ message: verdict.conclusion }, ...grave],
     statesProblems: true,
     hasStopped: ran.stopped !== undefined,
+    keepsFiles: ran.stopped === 'interrupted' && !ran.after.checks.some(hasResult),
     ran: () => verdict.conclusion,
     coverage: (shown) => reasonLines(verdict, isVerbose, shown),
     pretty: (_report, shown, colours) => `${formatVerdict(ran, verdict, isVerbose, shown, colours)}${next}\n`,

@@ -1,5 +1,6 @@
 /** Masks secrets in a drill's history. Results, reports and pictures derive only from the history, so they are masked too. */
 import { maskWith } from '../../../core/text/mask';
+import { maskData } from '../../../core/text/mask-data';
 import type { DrillHistory } from '../../history/drill';
 
 /** Identifier fields, which contain no application data and are not masked. */
@@ -20,18 +21,7 @@ export class SecretMasker {
     });
 
   hideIn(history: DrillHistory): DrillHistory {
-    // Memoized, because looks share unchanged objects and repeat many strings.
-    const copies = new Map<unknown, unknown>();
-    const copyOf = (value: unknown): unknown => {
-      if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
-      if (!copies.has(value)) copies.set(value, typeof value === 'string' ? this.hide(value) : copyOfParts(value));
-      return copies.get(value);
-    };
-    const copyOfParts = (value: object) =>
-      Array.isArray(value)
-        ? value.map(copyOf)
-        : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, unmaskedFields.has(key) ? part : copyOf(part)]));
-    const masked = copyOf(history) as DrillHistory;
+    const masked = maskData(history, this.hide, unmaskedFields);
     // Keep the name unmasked, since the editor looks drills up by name.
     return { ...masked, drill: { ...masked.drill, name: history.drill.name } };
   }

@@ -1,6 +1,7 @@
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { LabCommandContext, LabOutcome } from '../../lab/command';
 import { formatProjectCommand } from '../../lab/next-command';
+import { hasResult } from '../../lab/summary';
 import type { ParsedArguments } from '../../options/arguments';
 import { readFixOptions } from '../../race/fix/flags';
 import { reportFixes } from '../../race/fix/report';
@@ -46,6 +47,7 @@ function outcomeOf(run: TestDrillReport, asked: SummaryOptions, width: number): 
     occurrences: occurrencesOf(run),
     problems: problemsOf(run),
     hasStopped: run.stopped !== undefined,
+    keepsFiles: run.stopped?.why === 'interrupted' && !run.stores.some(hasResult),
     ran: (report) => verdictOf(report, run, asked),
     whyInconclusive: (report) => whyInconclusive(report, run, asked),
     coverage: (shown, report) => coverageOf(report, run, shown),

@@ -3,14 +3,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent } from '../../../../lab/history/drill';
 import type { History, Rows, Run, Side, Step, Term } from '../../../../lab/history/race';
+import type { RaceFailure } from '../../../../lab/race/result';
 import { inconclusiveIfFunctionMissing } from '../../../../lab/verify/missing-function';
-import type { Check, Failure, ScriptCall } from '../../../../lab/verify/result';
+import type { Check, ScriptCall } from '../../../../lab/verify/result';
 import { scriptCallsIn } from '../../../../lab/verify/services';
 import { verdictOf } from '../../../../lab/verify/verdict';
 import { classFor, returned } from '../../../support/results';
 
 const place = { path: 'lib/shop.ex', line: 3 };
-const failure = (rule = 'race-not-serializable', message = 'Two winners.'): Failure => ({
+const failure = (rule = 'race-not-serializable', message = 'Two winners.'): RaceFailure => ({
   rule,
   message,
   place,

@@ -257,7 +257,7 @@ defmodule Netsplit.Race.Program do
         do: inspect(Exception.normalize(kind, reason, stack).__struct__),
         else: "#{kind}"
 
-    message = String.slice(Exception.format_banner(kind, reason, stack), 0, 1_000)
+    message = Netsplit.Drill.Text.shorten(Exception.format_banner(kind, reason, stack), 1_000)
     %{raised: name, message: message, stack: Pause.places(stack)}
   end
 
