@@ -10,7 +10,7 @@ import { callPathsTo, projectCallers } from '../solver/call-paths';
 import type { Code } from '../summaries/project-code';
 import { type ProcessName, registryCallsOf } from './process-names';
 import { isRemoteCall, type RequestPath, requestSearchLimits, runsRemotely, type ServerSend } from './server-calls';
-import type { Server } from './servers';
+import { requestHandlersOf, type Server } from './servers';
 
 export interface ServerUses {
   readonly server: Server;
@@ -42,8 +42,10 @@ const namesOtherNode = ({ call, targets }: ServerSend): boolean => namesNode(cal
 function remoteUseOf(code: Code, { server, name, sends, starts }: ServerUses): CallSite | undefined {
   const clients = [...new Set([server.module, ...sends.map(({ call }) => call.function.module)])];
   const clientCalls = clients.flatMap((module) => code.functionsOf(module)).flatMap(callSitesInFunction);
+  const inRegistry = name.kind === 'registry' && name.family !== undefined ? registryCallsOf(code, name.family) : [];
   const lookups = [
-    ...(name.kind === 'registry' && name.family !== undefined ? registryCallsOf(code, name.family) : []),
+    // Another server in the same registry looks up its own processes.
+    ...inRegistry.filter(({ function: { module } }) => clients.includes(module) || requestHandlersOf(code, module).length === 0),
     ...clientCalls.filter((site) => /^(?:GenServer|Process)\.whereis$/.test(stepAt(site).calls)),
   ];
   const uses = [...sends.map(({ site }) => site), ...starts, ...lookups];

@@ -1,6 +1,17 @@
 /** Models the places through which values flow other than calls: process state, Agents, ETS tables, messages, replies and child options. */
 
-import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
+import {
+  addToGroup,
+  ancestorsOf,
+  callsTo,
+  type FileFacts,
+  findModule,
+  groupBy,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  textOf,
+} from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../data-flow';
@@ -161,10 +172,14 @@ export const childArgumentsIn = onceFor((file: FileFacts): ReadonlyMap<string, r
   const passed = new Map<string, (readonly Expr[])[]>();
   for (const e of file.exprs) {
     const [module, second, third, other] = e.kind === 'tuple' ? e.items : [];
-    if (module?.kind !== 'alias' || !second || other) continue;
+    if (module?.kind !== 'alias' || !second || other || isInProcessName(file, e)) continue;
     if (!third) for (const name of ['child_spec', 'start_link']) addToGroup(passed, `${module.name}.${name}/1`, [second]);
     else if (isAtom(second, 'start_link') && third.kind === 'list')
       addToGroup(passed, `${module.name}.start_link/${third.items.length}`, third.items);
   }
   return passed;
 });
+
+/** A key such as `{Game, id}` has the shape of a child specification. */
+const isInProcessName = (file: FileFacts, e: Expr): boolean =>
+  [...ancestorsOf(file, e)].some((at) => (at.kind === 'call' ? at.module === 'Registry' : isOneOf(tagOf(at) ?? '', 'via', 'global')));

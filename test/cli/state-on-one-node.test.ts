@@ -1,0 +1,82 @@
+/** What `check` shows for `state-on-one-node`. The cases in test/rules say where it is reported. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { asProcess, directory, netsplit, write } from './netsplit';
+
+const server = (name: string) => `defmodule ${name} do
+  use GenServer
+  def open(id), do: DynamicSupervisor.start_child(Rooms, {__MODULE__, id})
+  def add(id, item), do: GenServer.call(via(id), {:add, item})
+  def start_link(id), do: GenServer.start_link(__MODULE__, [], name: via(id))
+  defp via(id), do: {:via, Registry, {Names, {__MODULE__, id}}}
+
+  def handle_call({:add, item}, _from, items) do
+    Phoenix.PubSub.broadcast(PubSub, "items", item)
+    {:reply, :ok, [item | items]}
+  end
+end
+`;
+
+const page = (mount: string, event: string) => `defmodule Page do
+  use Phoenix.LiveView
+  def mount(%{"id" => id}, _session, socket), do: {${mount}, socket}
+  def handle_event("add", item, %{assigns: %{id: id}} = socket), do: {${event}, socket}
+end
+`;
+
+const project = {
+  'mix.exs': 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:libcluster, "~> 3.5"}]]\nend\n',
+  'lib/app.ex': 'defmodule App do\n  def children, do: [{Registry, keys: :unique, name: Names}]\nend\n',
+  'lib/game.ex': server('Game'),
+  'lib/page.ex': page('Game.open(id)', 'Game.add(id, item)'),
+};
+
+interface Place {
+  readonly path: string;
+  readonly range: { readonly start: { readonly line: number } };
+}
+
+interface Reported extends Place {
+  readonly rule: string;
+  readonly message: string;
+  readonly related: readonly Place[];
+  readonly design: unknown;
+}
+
+const check = ['check', '--format', 'json', '--fail-on', 'never'];
+const findingsIn = ({ stdout }: { stdout: string }): readonly Reported[] =>
+  JSON.parse(stdout).findings.filter(({ rule }: Reported) => rule === 'state-on-one-node');
+const lineOf = ({ path, range }: Place) => `${path}:${range.start.line}`;
+
+test('the processes of one registry share a finding, which shows the registry, the change, the start and the broadcast', async (t) => {
+  const cwd = directory(t, {
+    ...project,
+    'lib/game_chat.ex': server('Chat'),
+    'lib/page.ex': page('{Game.open(id), Chat.open(id)}', '{Game.add(id, item), Chat.add(id, item)}'),
+  });
+  const findings = findingsIn(await netsplit(check, { cwd }));
+  assert.deepEqual(
+    findings.map((finding) => [finding, ...finding.related].map(lineOf)),
+    [['lib/game.ex:5', 'lib/app.ex:2', 'lib/page.ex:4', 'lib/game.ex:3', 'lib/game.ex:9', 'lib/game_chat.ex:5']],
+  );
+  assert.match(JSON.stringify(findings[0]?.design), /--kind entity --name Game\b/);
+});
+
+test('--why names the code that routes to the process', async (t) => {
+  const remote = '[Game.add(id, item), :erpc.call(socket.assigns.owner, Game, :add, [id, item], 5_000)]';
+  const cwd = directory(t, { ...project, 'lib/page.ex': page('Game.open(id)', remote) });
+  const { stdout } = await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd });
+  assert.match(stdout, /state-on-one-node: not reported.*\n {2}lib\/page\.ex:4: This code takes the node/);
+});
+
+test("the message follows the caller's file, also from the cache", async (t) => {
+  const [cwd, env] = [directory(t, project), { XDG_CACHE_HOME: directory(t, {}) }];
+  const messageWith = async (caller: string) => {
+    write(cwd, { 'lib/page.ex': caller });
+    return findingsIn(await asProcess(check, { cwd, env }))[0]?.message ?? 'none';
+  };
+  assert.equal(await messageWith(page('Game.open(id)', 'item')), 'none');
+  assert.match(await messageWith(project['lib/page.ex']), /another node starts a second copy of `Game`/);
+  assert.match(await messageWith(page('Game.open(:rand.uniform(99))', 'Game.add(id, item)')), /"not found" for a running `Game`\./);
+  assert.equal(await messageWith(page('Game.open(self())', 'Game.add(self(), item)')), 'none');
+});
