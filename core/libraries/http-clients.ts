@@ -14,3 +14,7 @@ export const functions: LibraryFunctionTable = [
 ];
 
 export const packages: Packages = { req: { requirement: '~> 0.5' } };
+
+/** Matches the functions that open a connection for the calling process to keep, or that only such an owner calls. */
+export const connectionFunctionPattern =
+  /^(?:(?::gen_tcp|:ssl)\.connect|:gun\.open|Mint\.HTTP[12]?\.(?:connect|close)|AMQP\.Connection\.open|(?:Postgrex|MyXQL|Redix)\.start_link)$/;

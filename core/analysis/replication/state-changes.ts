@@ -83,10 +83,14 @@ function factsOf(file: FileFacts, { def, clause, nameRange }: FunctionClause, in
   };
 }
 
+/** Whether a callback's clause may return another state than it got. Cheaper than `handlerFactsIn`. */
+export const changesState = (file: FileFacts, { def, clause }: FunctionClause): boolean =>
+  fieldsChangedBy(file, clause.body, def.arity - 1, maxHelperDepth).length > 0;
+
 const isEmpty = (e: Expr): boolean =>
   e.kind === 'integer' ? e.value === 0 : (e.kind === 'map' || e.kind === 'list') && children(e).length === 0;
 
-function tagsOf(pattern: Expr | undefined, guard?: Expr): readonly string[] {
+export function tagsOf(pattern: Expr | undefined, guard?: Expr): readonly string[] {
   if (pattern?.kind === 'match') return [...tagsOf(pattern.pattern, guard), ...tagsOf(pattern.value, guard)];
   const tag = atomOrTagOf(pattern);
   if (tag !== undefined) return [`:${tag}`];

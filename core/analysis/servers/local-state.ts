@@ -3,6 +3,7 @@
 import { firstFound } from '../../elixir/facts';
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { broadcastPattern, knownBehaviours } from '../../libraries/functions';
+import { connectionFunctionPattern } from '../../libraries/http-clients';
 import type { Place } from '../../text/positions';
 import {
   type CallSite,
@@ -17,10 +18,10 @@ import {
 import { instancesOf } from '../processes/instances';
 import { clauseKeyOf } from '../solver/call-paths';
 import { type Code, onceForName } from '../summaries/project-code';
-import { type KeyOrigin, keyOriginsOf, namesOf, type PlacedName } from './process-names';
-import { routingOf } from './routing';
-import { type RequestPath, requestsReaching, sendsTo, startsOf } from './server-calls';
-import type { Server } from './servers';
+import { type KeyOrigin, keyOriginsOf, namesOf, type PlacedName, registryCallsOf } from './process-names';
+import { routingOf, type ServerUses } from './routing';
+import { type RequestPath, requestsReaching, sendsTo, startsOf, targetsOfSend } from './server-calls';
+import { requestHandlersOf, type Server } from './servers';
 
 /** A server with a local name that has a key, whose state a request changes. A request starts it, or a broadcast follows, or both. */
 export interface LocalState {
@@ -31,7 +32,7 @@ export interface LocalState {
   /** What a request on another node meets. `either` if the code does not show whether it starts a missing process. */
   readonly symptom: 'second copy' | 'not found' | 'either';
   /** Why one process on each node is right, if the code shows that. */
-  readonly exemption: (Place & { readonly why: 'own key' | 'subscribes' | 'registered' | 'routed' }) | undefined;
+  readonly exemption: (Place & { readonly why: 'own key' | 'connection' | 'helper' | 'subscribes' | 'registered' | 'routed' }) | undefined;
 }
 
 const localStateMemo = onceForName<LocalState | undefined>();
@@ -40,6 +41,8 @@ export const localStateOf = (code: Code, server: Server): LocalState | undefined
   localStateMemo(code, JSON.stringify(server), () => withSeparateBudget(() => findLocalState(code, server)));
 
 function findLocalState(code: Code, server: Server): LocalState | undefined {
+  // This needs only the server's own file, so it comes first.
+  if (!server.isAgent && !requestHandlersOf(code, server.module).some(({ changesState }) => changesState)) return undefined;
   const names = namesOf(code, server);
   const name = names.find(({ isKeyed }) => isKeyed);
   if (!name || names.some(({ kind }) => kind === 'other')) return undefined;
@@ -58,13 +61,16 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
 
   const origins = keyOriginsOf(code, server, name);
   const exempt = (why: NonNullable<LocalState['exemption']>['why'], place: Place | undefined) => place && { ...place, why };
+  const onDemand = starters.find((path) => startsOnDemand(path, writers));
+  const symptom = symptomOf(new Set(origins.map(({ found }) => found)), onDemand !== undefined);
+  const uses = { server, name, sends, starts, requests: [...writers, ...starters] };
   const exemption =
     exempt('own key', origins.find(({ found }) => found === 'own')?.at) ??
     exempt('subscribes', findAtStart(code, server, subscribes)) ??
     exempt('registered', findAtStart(code, server, registersInCluster)) ??
-    exempt('routed', routingOf(code, { server, name, sends, starts, requests: [...writers, ...starters] }));
-  const onDemand = starters.find((path) => startsOnDemand(path, writers));
-  const symptom = symptomOf(new Set(origins.map(({ found }) => found)), onDemand !== undefined);
+    exempt('connection', broadcast ? undefined : connectionOf(code, server)) ??
+    exempt('helper', !broadcast && symptom === 'not found' && isKnownOnlyToStarter(code, uses) ? placeOf(writer[0]) : undefined) ??
+    exempt('routed', routingOf(code, uses));
   return { name, writer, starter: onDemand ?? starters[0], broadcast, symptom, exemption };
 }
 
@@ -76,6 +82,23 @@ const startsOnDemand = ([request]: RequestPath, writers: readonly RequestPath[])
 function symptomOf(origins: ReadonlySet<KeyOrigin>, isOnDemand: boolean): LocalState['symptom'] {
   if (origins.has('new')) return origins.has('given') ? 'either' : 'not found';
   return origins.has('given') && isOnDemand ? 'second copy' : 'either';
+}
+
+/** Whether one request module starts the server and changes it, and no code finds it by its name. */
+function isKnownOnlyToStarter(code: Code, { name, sends, requests }: ServerUses): boolean {
+  const lookups = name.kind === 'registry' && name.family !== undefined ? registryCallsOf(code, name.family) : [];
+  return (
+    new Set(requests.map(([request]) => request.function.module)).size === 1 &&
+    lookups.every((site) => stepAt(site).calls === 'Registry.start_link') &&
+    sends.every(({ call }) => targetsOfSend(code, call).length === 0)
+  );
+}
+
+/** Finds a call with which the server's module opens or keeps a connection. */
+function connectionOf(code: Code, { module }: Server): Place | undefined {
+  const sites = code.functionsOf(module).flatMap(callSitesInFunction);
+  const site = sites.find((each) => connectionFunctionPattern.test(stepAt(each).calls));
+  return site && placeOf(site);
 }
 
 const broadcasts = defineCallSearch(broadcastPattern, (code, step, { function: fn }) => {

@@ -9,7 +9,7 @@ import { type CallSite, callSitesInFunction, defineCallSearch, libraryEntryOf, p
 import { callPathsTo, projectCallers } from '../solver/call-paths';
 import type { Code } from '../summaries/project-code';
 import { type ProcessName, registryCallsOf } from './process-names';
-import { isRemoteCall, type RequestPath, requestSearchLimits, runsRemotely, type ServerSend } from './server-calls';
+import { isRemoteCall, type RequestPath, requestSearchLimits, runsRemotely, type ServerSend, targetsOfSend } from './server-calls';
 import { requestHandlersOf, type Server } from './servers';
 
 export interface ServerUses {
@@ -23,7 +23,7 @@ export interface ServerUses {
 /** Returns the place that routes to this server. Code that routes to another process, even in the same module, does not count. */
 export function routingOf(code: Code, uses: ServerUses): Place | undefined {
   const site =
-    uses.sends.find(namesOtherNode)?.call ??
+    uses.sends.find(({ call }) => namesNode(call) || targetsOfSend(code, call).some(({ kind }) => kind === 'other'))?.call ??
     uses.starts.find((start) => namesNode(start) || !/^(?:Dynamic)?Supervisor\.|\.start(?:_link)?$/.test(stepAt(start).calls)) ??
     remoteUseOf(code, uses) ??
     firstFound(uses.requests, (path) => nodeChoiceOn(code, path));
@@ -35,8 +35,6 @@ function namesNode(site: CallSite): boolean {
   const [target] = stepAt(site).args;
   return target?.size === 2 && target.constant !== ':global' && target.constant !== ':local';
 }
-
-const namesOtherNode = ({ call, targets }: ServerSend): boolean => namesNode(call) || targets.some(({ kind }) => kind === 'other');
 
 /** Finds a remote call that sends to the server, starts it or looks it up, or that runs a function of its client chosen at run time. */
 function remoteUseOf(code: Code, { server, name, sends, starts }: ServerUses): CallSite | undefined {

@@ -20,8 +20,6 @@ export interface ServerSend {
   /** The call that writes the message: `call` itself, or a caller that passes the message to it. */
   readonly site: CallSite;
   readonly changesState: boolean;
-  /** The names that its target may be. Empty if the code does not show them. */
-  readonly targets: readonly ProcessName[];
 }
 
 const sendingFunctions = serverModules.flatMap((module) =>
@@ -41,11 +39,9 @@ export function sendsTo(code: Code, server: Server, name: PlacedName): readonly 
   const lookups = name.kind === 'registry' && name.family !== undefined ? registryCallsOf(code, name.family) : [];
   const holders = [server.path, name.at.path].flatMap((path) => code.gatherIn(path, moduleNamesIn));
   const named = [server.module, ...holders, ...lookups.flatMap((site) => (stepAt(site).args[0]?.options ? [] : site.function.module))];
-  const words = [...new Set([...named, ...(lookups.length > 0 ? [name.family ?? ''] : [])].map(lastPart))].filter((word) =>
-    /^\w+$/.test(word),
-  );
-  return code
-    .filesWith([sendingPattern, new RegExp(String.raw`\b(?:${words.join('|')})\b`)])
+  const words = new Set([...named, ...(lookups.length > 0 ? [name.family ?? ''] : [])].map(lastPart).filter(Boolean));
+  const files = [...words].flatMap((word) => code.filesWith([word, sendingPattern]));
+  return [...new Map(files.map((file) => [file.path, file])).values()]
     .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
     .filter((call) => sendingFunctions.includes(stepAt(call).calls) && stepAt(call).calls.startsWith('Agent.') === server.isAgent)
     .flatMap((call) => sendsAt(code, call, server, name));
@@ -60,23 +56,25 @@ function sendsAt(code: Code, call: CallSite, server: Server, name: ProcessName):
   const messages = server.isAgent ? [{ site: call, tag: undefined }] : messagesOf(code, call, 1);
   const handlers = requestHandlersOf(code, server.module);
   const handled = messages.filter(({ tag }) => server.isAgent || handlersFor(handlers, tag).length > 0);
-  if (handled.length === 0) return [];
-  const id = code.gatherIn(path, sendTargetsIn)[0]?.get(String(placeOf(call).range.start));
-  const targets = id === undefined ? [] : targetsOf(code, path, id);
+  const changes = (tag: string | undefined): boolean =>
+    server.isAgent ? stepAt(call).calls !== 'Agent.get' : handlersFor(handlers, tag).some((each) => each.changesState);
+  const sends = handled.map(({ site, tag }) => ({ call, site, tag, changesState: changes(tag) }));
+  if (sends.every((send) => isOwn && !send.changesState)) return sends;
+  const targets = targetsOfSend(code, call);
   const isNamed = targets.some(({ kind, family }) => kind === name.kind && (family ?? name.family) === name.family);
   if (!isNamed && targets.some(({ kind }) => kind !== 'other' || !isOwn)) return [];
   const isForOther = (tag: string | undefined): boolean =>
     server.isAgent
       ? code.gatherIn(path, serversIn).some((other) => other.isAgent && other.module === module)
       : handlersFor(requestHandlersOf(code, module), tag).length > 0;
-  return handled
-    .filter(({ tag }) => isOwn || (!isForOther(tag) && (isNamed || handlers.some(({ tags }) => tags.includes(tag ?? '')))))
-    .map(({ site, tag }) => ({
-      call,
-      site,
-      targets,
-      changesState: server.isAgent ? stepAt(call).calls !== 'Agent.get' : handlersFor(handlers, tag).some((each) => each.changesState),
-    }));
+  return sends.filter(({ tag }) => isOwn || (!isForOther(tag) && (isNamed || handlers.some(({ tags }) => tags.includes(tag ?? '')))));
+}
+
+/** Returns the names that the target of a send may be. Empty if the code does not show them. */
+export function targetsOfSend(code: Code, call: CallSite): readonly ProcessName[] {
+  const { path, range } = placeOf(call);
+  const id = code.gatherIn(path, sendTargetsIn)[0]?.get(String(range.start));
+  return id === undefined ? [] : targetsOf(code, path, id);
 }
 
 /** Returns the clauses that may handle a message. One that matches any message counts only if none names the tag. */

@@ -1,10 +1,10 @@
 /** Finds the places that start a GenServer, Agent or state machine, and what each clause of such a server does to its state. */
 
-import { callsTo, type FileFacts, functionClauseOf, functionsIn, moduleOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, functionsIn, moduleOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { genServerLikeModules, knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { handlerFactsIn } from '../replication/state-changes';
+import { changesState, tagsOf } from '../replication/state-changes';
 import type { Code } from '../summaries/project-code';
 import { parameterIndexOf } from '../values/bindings';
 import { exprsRunBy, resultsOf } from '../values/data-flow';
@@ -77,25 +77,21 @@ export interface RequestHandler {
 }
 
 export const requestHandlersOf = (code: Code, module: string): readonly RequestHandler[] =>
-  [
-    ...code
-      .gatherAt(module, handlerFactsIn)
-      .filter(({ name }) => name === 'handle_call' || name === 'handle_cast')
-      .map(({ module: own, tags, changes }) => ({ module: own, tags, changesState: changes.length > 0 })),
-    ...code.gatherAt(module, machineHandlersIn),
-  ].filter((each) => each.module === module);
+  code.gatherAt(module, requestHandlersIn).filter((each) => each.module === module);
 
-/** Returns the clauses of `handle_event/4` and of state functions whose event is a call or a cast. */
-const machineHandlersIn = (file: FileFacts): readonly RequestHandler[] =>
-  functionsIn(file)
-    .filter(({ module }) => module.behaviours.some((name) => knownBehaviours.get(name)?.anyOfArity))
-    .flatMap(({ clauses }) => clauses)
-    .filter(({ clause }) => ['call', 'cast'].includes(atomOrTagOf(clause.patterns[0]) ?? ''))
-    .map(({ def, clause }) => {
-      const tag = atomOrTagOf(clause.patterns[1]);
-      const changesState = !resultsOf(clause.body).every((result) => keepsData(file, result));
-      return { module: def.module.name, tags: tag === undefined ? [] : [`:${tag}`], changesState };
-    });
+const requestHandlersIn = (file: FileFacts): readonly RequestHandler[] =>
+  functionsIn(file).flatMap(({ clauses }) => clauses.flatMap((clause) => handlerOf(file, clause) ?? []));
+
+/** A state machine gets calls and casts in `handle_event/4`, or in the function of its state. */
+function handlerOf(file: FileFacts, owner: FunctionClause): RequestHandler | undefined {
+  const { def, clause } = owner;
+  const [module, [first, second]] = [def.module.name, clause.patterns];
+  if (def.name === 'handle_call' || def.name === 'handle_cast')
+    return { module, tags: tagsOf(first, clause.guard), changesState: changesState(file, owner) };
+  const isMachine = def.module.behaviours.some((name) => knownBehaviours.get(name)?.anyOfArity);
+  if (!isMachine || !['call', 'cast'].includes(atomOrTagOf(first) ?? '')) return undefined;
+  return { module, tags: tagsOf(second, clause.guard), changesState: !resultsOf(clause.body).every((result) => keepsData(file, result)) };
+}
 
 function keepsData(file: FileFacts, result: Expr): boolean {
   const [tag, data] = [atomOrTagOf(result), tupleItems(result)[1]];

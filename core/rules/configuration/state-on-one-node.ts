@@ -50,6 +50,8 @@ const messages: Readonly<Record<LocalState['symptom'], (module: string) => strin
 
 const exemptions: Readonly<Record<NonNullable<LocalState['exemption']>['why'], string>> = {
   'own key': 'The key belongs to one node or process, so no request on another node asks for it.',
+  connection: 'The process keeps a connection and broadcasts nothing, so one on each node is likely intended.',
+  helper: 'Only the code that started the process uses it, by its pid.',
   subscribes: 'The process subscribes here, so the copy on each node may follow the same messages.',
   registered: 'The process also registers a cluster-wide name here.',
   routed: 'This code takes the node of the process into account.',
