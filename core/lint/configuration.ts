@@ -1,7 +1,8 @@
 /** Parses `.netsplit.json`, merges it with user settings, and looks up the exclusions and overrides for a file. */
-import { createScanner, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
+import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { onceFor } from '../elixir/facts';
 import { codeFenceIn } from '../text/code-fence';
+import { jsonDepthErrorIn } from '../text/data-limits';
 import { compileGlob } from '../text/glob-pattern';
 import { limits } from '../text/limits';
 import { didYouMean } from '../text/nearest';
@@ -85,30 +86,16 @@ function matchesAnyGlob(globs: readonly string[], path: string): boolean {
   return matchersOf(globs).some((matcher) => matcher(path));
 }
 
-/** Protects the recursive JSON parser from a stack overflow. A valid configuration is at most four levels deep. */
-const maxDepth = 100;
-
-function nestingErrorOf(text: string): ConfigurationError | undefined {
-  const scanner = createScanner(text, true);
-  let depth = 0;
-  for (scanner.scan(); scanner.getTokenOffset() < text.length; scanner.scan()) {
-    const start = scanner.getTokenOffset();
-    const token = text.charAt(start);
-    if (token === '{' || token === '[') depth++;
-    else if (token === '}' || token === ']') depth--;
-    if (depth > maxDepth)
-      return { message: `The configuration is nested more than ${maxDepth} levels deep.`, range: { start, end: start + 1 } };
-  }
-  return undefined;
-}
-
 /** Parses a configuration. Invalid entries are omitted and reported in `errors`. Comments and trailing commas are allowed. */
 export function parseConfiguration(
   text: string,
   rules: readonly Rule[],
 ): { readonly configuration: Configuration; readonly errors: readonly ConfigurationError[] } {
-  const tooDeep = nestingErrorOf(text);
-  if (tooDeep) return { configuration: emptyConfiguration, errors: [tooDeep] };
+  const tooDeep = jsonDepthErrorIn(text);
+  if (tooDeep) {
+    const { message, offset: start } = tooDeep;
+    return { configuration: emptyConfiguration, errors: [{ message, range: { start, end: start + 1 } }] };
+  }
   const ids = rules.map((rule) => rule.id);
   const errors: ConfigurationError[] = [];
   const syntaxErrors: ParseError[] = [];

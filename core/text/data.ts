@@ -1,17 +1,8 @@
 /** Parses user-written data files (JSON with comments, or YAML), keeping source offsets for error messages. */
-import {
-  createScanner,
-  findNodeAtLocation,
-  getNodeValue,
-  type Node,
-  type ParseError,
-  parseTree,
-  printParseErrorCode,
-  visit,
-} from 'jsonc-parser';
-import { isMap, isNode, isScalar, Lexer, parseAllDocuments, parseDocument } from 'yaml';
+import { findNodeAtLocation, getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode, visit } from 'jsonc-parser';
+import { isMap, isNode, isScalar, parseAllDocuments, parseDocument } from 'yaml';
 import { codeFenceIn } from './code-fence';
-import { limits } from './limits';
+import { type DataError, jsonTokens, limitErrorIn, yamlTokens } from './data-limits';
 
 /** A path into a value, as keys and array indices. */
 type PathSegments = readonly (string | number)[];
@@ -26,12 +17,6 @@ export interface ParsedData {
   offsetOf(path: string): number;
 }
 
-/** An error in a data file, with its offset. */
-export interface DataError {
-  readonly message: string;
-  readonly offset: number;
-}
-
 interface ParsedDocument {
   readonly value: unknown;
   /** Returns the offset of the entry at a path (for an object member, of its key), or undefined if it does not exist. */
@@ -44,45 +29,13 @@ type ParseResult = ParsedDocument | { readonly errors: readonly DataError[] };
 export function parseData(name: string, text: string): ParsedData | { readonly errors: readonly DataError[] } | undefined {
   const parse = parsers[/\.[^.]*$/.exec(name)?.[0].toLowerCase() ?? ''];
   if (!parse) return undefined;
-  const excess = limitErrorIn(parse === parseJson ? jsonTokens(text) : yamlTokens(text));
+  const excess = limitErrorIn(parse === parseJson ? jsonTokens(text) : yamlTokens(normalizeYaml(text)));
   if (excess) return { errors: [excess] };
   const parsed = parse(text);
   const fence = 'errors' in parsed || typeof parsed.value === 'string' ? codeFenceIn(text) : undefined;
   if (fence) return { errors: [fence] };
   if ('errors' in parsed) return parsed;
   return { value: parsed.value, offsetOf: (path) => nearestOffset(parsed, segmentsOf(path)) };
-}
-
-type Token = readonly [text: string, offset: number];
-
-function* jsonTokens(text: string): Iterable<Token> {
-  const scanner = createScanner(text, true);
-  for (scanner.scan(); scanner.getTokenOffset() < text.length; scanner.scan())
-    yield [text.slice(scanner.getTokenOffset(), scanner.getPosition()), scanner.getTokenOffset()];
-}
-
-function* yamlTokens(text: string): Iterable<Token> {
-  let offset = 0;
-  for (const token of new Lexer().lex(text)) {
-    yield [token, offset];
-    // The lexer also emits control tokens that do not occur in the text.
-    if (text.startsWith(token, offset)) offset += token.length;
-  }
-}
-
-/** Checks the depth and size limits before parsing. The parsers are recursive, and the YAML parser is quadratic in the number of keys. */
-function limitErrorIn(tokens: Iterable<Token>): DataError | undefined {
-  const { dataEntries, dataDepth } = limits;
-  let [entries, depth] = [0, 0];
-  for (const [token, offset] of tokens) {
-    if (token === '[' || token === '{') depth++;
-    if (token === ']' || token === '}') depth = Math.max(0, depth - 1);
-    if (token.length === 1 && (depth > 0 ? '[{,' : ':-?').includes(token)) entries++;
-    if (depth > dataDepth.most) return { message: `More than ${dataDepth.most} levels of brackets. Is this the right file?`, offset };
-    if (entries > dataEntries.most)
-      return { message: `More than ${dataEntries.most} keys and list items. Is this the right file?`, offset };
-  }
-  return undefined;
 }
 
 const parsers: Readonly<Record<string, (text: string) => ParseResult>> = {
@@ -153,9 +106,11 @@ function describeErrorCode(code: string): string {
   return /^(InvalidSymbol|PropertyNameExpected|ValueExpected)$/.test(code) ? `${words}: names and texts stand in double quotes` : words;
 }
 
+/** Replaces lone CRs, and no-break spaces after a key, which the parser does not accept. Offsets are unchanged. */
+const normalizeYaml = (text: string): string => text.replace(/\r(?!\n)/g, '\n').replace(/(?<=\w:)\u00a0/g, ' ');
+
 function parseYaml(written: string): ParseResult {
-  // Normalize lone CRs and no-break spaces after a key, which the parser does not accept. Offsets are unchanged.
-  const text = written.replace(/\r(?!\n)/g, '\n').replace(/(?<=\w:)\u00a0/g, ' ');
+  const text = normalizeYaml(written);
   const documents = parseAllDocuments(text, { prettyErrors: false });
   // Ignore empty documents, such as the one after a trailing `---`.
   const [document = parseDocument(text, { prettyErrors: false }), second] = documents.filter(

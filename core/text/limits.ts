@@ -26,7 +26,7 @@ export const limits = {
   },
   dataFile: { of: 'An answers file, a scenario file, or `.netsplit.json`', most: maxTextFileBytes, unit: 'bytes' },
   dataEntries: { of: 'Keys and list items in an answers or scenario file', most: 20_000 },
-  dataDepth: { of: 'The depth of nested brackets in an answers or scenario file', most: 100 },
+  dataDepth: { of: 'The depth of nested lists and mappings in an answers file, a scenario file, or `.netsplit.json`', most: 100 },
   glob: { of: 'Characters of a glob in `.netsplit.json`', most: 1000 },
   errors: { of: 'Errors in an answers file, a scenario file, or `.netsplit.json`', most: 50, past: 'Further errors are not listed.' },
   baseline: { of: 'A baseline', most: 64 * mebibyte, unit: 'bytes' },

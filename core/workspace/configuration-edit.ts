@@ -1,5 +1,6 @@
 /** Edits of `.netsplit.json` that keep its comments, layout and line ends. */
 import { findNodeAtLocation, type Node, type ParseError, parseTree } from 'jsonc-parser';
+import { jsonDepthErrorIn } from '../text/data-limits';
 import { applyEdits, indentationAt, lineEnding, minimalEditBetween, type TextEdit } from '../text/positions';
 import type { ConfigurationChange } from './protocol';
 
@@ -20,6 +21,7 @@ export function configurationEdits(text: string, change: ConfigurationChange): r
 
 function settingEdits(text: string, path: Path, value: unknown): readonly TextEdit[] | undefined {
   if (text === '') return [insertion(0, `${JSON.stringify(nestUnderPath(path, value), null, 2)}\n`)];
+  if (jsonDepthErrorIn(text)) return undefined;
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
   const edit = root && errors.length === 0 ? setValue(text, root, path, value) : undefined;
@@ -32,7 +34,7 @@ function settingEdits(text: string, path: Path, value: unknown): readonly TextEd
 
 /** The path of the baseline that a configuration names. */
 export function baselineIn(text: string): string | undefined {
-  const root = parseTree(text);
+  const root = jsonDepthErrorIn(text) ? undefined : parseTree(text);
   const node = root && findNodeAtLocation(root, ['baseline']);
   return node?.type === 'string' ? node.value : undefined;
 }

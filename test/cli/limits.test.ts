@@ -25,10 +25,18 @@ test('a failed or partial write to stdout exits with 2', { skip }, (t) => {
   }
 });
 
+const indented = (depth: number, end: string) => Array.from({ length: depth }, (_, at) => `${' '.repeat(at)}a:${end}`).join('');
+
 for (const [what, name, text, message] of [
   ['too many keys', 'a.json', `{${keys(100_000).join()}}`, /a\.json:1:\d+: More than 20000 keys/],
   ['too many keys in YAML', 'a.yaml', keys(100_000).join('\n'), /a\.yaml:20001:\d+: More than 20000 keys/],
-  ['too many brackets', 'a.json', '['.repeat(100_000), /a\.json:1:101: More than 100 levels/],
+  ['too many brackets', 'a.json', '['.repeat(100_000), /a\.json:1:101: The file is nested more than 100 levels/],
+  ['brackets that close nothing', 'a.json', '[},'.repeat(6000), /a\.json:1:301: The file is nested more than 100 levels/],
+  ['deep lists in YAML', 'a.yaml', `${'- '.repeat(3000)}x`, /a\.yaml:1:201: The file is nested more than 100 levels/],
+  ['deep keys in YAML', 'a.yaml', `${'? '.repeat(3000)}x`, /a\.yaml:1:201: The file is nested more than 100 levels/],
+  ['deep indentation', 'a.yaml', indented(1500, '\n'), /a\.yaml:101:\d+: The file is nested more than 100 levels/],
+  ['deep indentation after lone CRs', 'a.yaml', indented(1500, '\r'), /a\.yaml:\d+:\d+: The file is nested more than 100 levels/],
+  ['an unknown key of the greatest depth', 'a.yaml', indented(100, '\n'), /a\.yaml:1:1: a: There is no answer with this name/],
   ['many errors', 'a.json', `{"kind": "lock", ${keys(2000).join()}}`, /^(?:.*\n){51}… and \d+ more\.\n$/],
   ['a code fence', 'a.json', '```json\n{}\n```\n', /a\.json:1:1: This is a Markdown code fence/],
   ['a code fence after prose', 'a.yaml', 'Here it is\n\n```yaml\nkind: lock\n```\n', /a\.yaml:3:1: This is a Markdown code fence/],
