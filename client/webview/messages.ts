@@ -14,7 +14,15 @@ export type ToExtension =
   /** `text` is the id of the drill's item in the Testing view. */
   | { readonly type: 'show-drill'; readonly text: string }
   | { readonly type: 'show-output' }
-  | { readonly type: 'create-files' | 'save' | 'simulate' | 'open'; readonly answers: unknown };
+  | { readonly type: 'create-files' | 'simulate' | 'open'; readonly answers: unknown }
+  | { readonly type: 'save'; readonly answers: unknown; readonly origin?: string };
+
+/** What a design page knows of the saved decision that it was opened from. */
+export interface Reopened {
+  readonly notice?: string | undefined;
+  readonly saved?: string | undefined;
+  readonly origin?: string | undefined;
+}
 
 /** `ProjectFacts` in serialisable form: the `files` map becomes a list of entries. */
 export type SerializedProjectFacts = Omit<ProjectFacts, 'files'> & { readonly files: readonly (readonly [path: string, text: string])[] };
@@ -24,13 +32,7 @@ export type ToPage =
   | { readonly type: 'project'; readonly project: SerializedProjectFacts }
   | { readonly type: 'trials'; readonly trials: readonly Trial[] }
   /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
-  | {
-      readonly type: 'answers';
-      readonly answers: unknown;
-      readonly root?: string;
-      readonly notice?: string | undefined;
-      readonly saved?: string | undefined;
-    }
+  | ({ readonly type: 'answers'; readonly answers: unknown; readonly root?: string } & Reopened)
   /** Loads a scenario, in its JSON file format, into the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
   | { readonly type: ResultType; readonly shown: unknown }

@@ -29,12 +29,19 @@ export async function changesFor(
   };
 }
 
+/** Says which generated files the project has with other content. */
+export function differenceText(paths: readonly string[]): string {
+  const [differ, were] = paths.length === 1 ? ['differs', 'It was edited, or'] : ['differ', 'They were edited, or'];
+  return `${paths.join(', ')} ${differ} from the code for these answers. ${were} written for other answers.`;
+}
+
 /**
  * Returns an error message if a generated module or migration already exists with different content: the rest of the code would then rely
  * on the wrong module or table.
  */
-export function conflictIn({ differing }: Changes): string | undefined {
+export function conflictIn({ differing }: Changes, freeName?: string): string | undefined {
   const paths = differing.map(({ path }) => path).filter((path) => path.startsWith('lib/') || path.includes('/migrations/'));
   if (paths.length === 0) return undefined;
-  return `${paths.join(', ')} already ${paths.length === 1 ? 'exists' : 'exist'} with other code. Give the design another name, or move your code.`;
+  const rename = `Give the design another name${freeName ? `, such as ${freeName}` : ''}, or move your code.`;
+  return `${paths.join(', ')} already ${paths.length === 1 ? 'exists' : 'exist'} with other code: your own, or that for other answers. The wizard does not convert or replace it. ${rename}`;
 }

@@ -2,7 +2,7 @@
 
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { backtickedName } from '../../core/text/markdown';
-import { joinWithAnd } from '../../core/text/words';
+import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { loadLimitationOf, recipeLimitationOf } from '../decide/code-limits';
 import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
@@ -22,6 +22,7 @@ import { notesOf } from './draft';
 import { withElixirChecked } from './elixir-version';
 import { install, mentionsPubSub } from './install';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
+import { freeNameFor, namesakeNoteOf } from './namesake';
 import { fetchNote } from './packages';
 import { recipes } from './recipes';
 import { runtimeConfigOf } from './release-config';
@@ -52,9 +53,11 @@ export function codeForDecision({ situation, recommended, chosen = recommended }
   const isRenamed =
     given.trim() !== '' && (!isSpelled || hasNonLatinLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
+  const namesake = !code.naming && namesakeNoteOf(given, code, project);
   return {
     ...code,
-    notes: [...notesOf('code', isRenamed && renamed, overload, limit?.note), ...code.notes],
+    ...(namesake && { naming: { text: namesake } }),
+    notes: [...notesOf('code', namesake, isRenamed && renamed, overload, limit?.note), ...code.notes],
   };
 }
 
@@ -101,9 +104,12 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const own = plan?.isRequested ? { pieces: [], needs: [] } : recipe;
   const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
-  const collision = collisionOf(installed.files, project.defined, isNamed);
+  const free = freeNameFor(thing, project);
+  const collision = collisionOf(installed.files, project.defined, isNamed, free);
   const unparsed = needsMesh ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
   const needs = needsMesh && !isCutOff ? needsOf(option, recipe, plan, project, answers, installed) : undefined;
+  const configured = needs?.requiresList && needs.ids.includes('stable-name') && answers.nodes !== undefined && needs.members;
+  const keptMembers = configured && configured !== members && keptMembersNote(configured, members, project);
   const hasRunners = needs && option !== 'libcluster' && project.dependencies.includes('flame');
   const ignored = unloadedSettingsOf(installed.files, project);
   if (ignored) return { ...empty, none: ignored };
@@ -118,9 +124,11 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
       ...empty,
       ...installed,
       ...(collision && !collision.inPlace && { refused: collision.text }),
+      ...(collision?.isNamed && { naming: { text: collision.text, free } }),
+      ...(keptMembers && { keptMembers }),
       ...(project.isUnread && { refused: unreadProjectText }),
       notes: [
-        ...notesOf('code', project.isUnread && unreadProjectText, collision?.text, ...unparsed),
+        ...notesOf('code', project.isUnread && unreadProjectText, collision?.text, keptMembers || undefined, ...unparsed),
         ...notesOf('packages', mustFetch && !installed.notes.some(({ text }) => text === fetchNote) && fetchNote),
         ...installed.notes,
         ...notesOf('deploy', hasRunners && flameNote(needs)),
@@ -151,6 +159,9 @@ function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): 
 /** Edits without core's facts could start a second discovery, PubSub or repo. */
 export const unreadProjectText =
   'Netsplit could not read this project, so it cannot fit code to it. Check that mix.exs is valid. In the editor, the server must run, and the project must have at most `netsplit.maxFiles` files.';
+
+const keptMembersNote = (configured: number, wanted: number, project: ProjectFacts): string =>
+  `These answers ask for ${countWithNoun(wanted, 'member')}, but the project’s list has ${configured}, and ${backtickedName(runtimeConfigOf(project))} keeps that number. Change the members of a running group one at a time.`;
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
 

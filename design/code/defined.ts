@@ -100,16 +100,19 @@ export interface Collision {
   readonly text: string;
   /** Whether the existing definition is at the generated file's path, and so may be generated code that the user has edited. */
   readonly inPlace: boolean;
+  /** Whether another name for the design resolves it. */
+  readonly isNamed: boolean;
 }
 
 /**
  * Finds a module or table in `files` that the project already defines. `isNamed` returns whether a name derives from the design's name, in
- * which case renaming the design resolves the collision.
+ * which case the advice is to call the design `freeName`.
  */
 export function collisionOf(
   files: readonly CodeFile[],
   defined: DefinedNames | undefined,
   isNamed: (name: string) => boolean,
+  freeName?: string,
 ): Collision | undefined {
   const collisions = files.flatMap(({ path, text, edit }) => {
     if (edit) return [];
@@ -118,15 +121,16 @@ export function collisionOf(
     const existing = (isMigration ? defined?.tables : defined?.modules) ?? {};
     return names.flatMap((name) => {
       const advice = isNamed(name)
-        ? 'Choose another name for the design.'
+        ? `Choose another name for the design${freeName ? `, such as \`${freeName}\`` : ''}.`
         : 'The code needs this name: rename yours, or merge the two by hand.';
       const library = isMigration && libraryByTable.get(name);
-      if (library) return [{ text: `The table \`${name}\` belongs to ${library}. ${advice}`, inPlace: false }];
+      if (library) return [{ text: `The table \`${name}\` belongs to ${library}. ${advice}`, inPlace: false, isNamed: isNamed(name) }];
       const [where, sum] = (Object.hasOwn(existing, name) && existing[name]) || [];
       if (where === undefined || (where === path && sum === checksum(text))) return [];
       const what = isMigration ? `The table \`${name}\` is already created` : `The module \`${name}\` is already defined`;
       const inPlace = where === path;
-      return [{ text: `${what} in \`${where}\`${inPlace ? ', with other code' : ''}. ${advice}`, inPlace }];
+      const found = `${what} in \`${where}\`${inPlace ? ', with other code' : ''}.`;
+      return [{ text: `${found} The wizard does not convert or replace it. ${advice}`, inPlace, isNamed: isNamed(name) }];
     });
   });
   return collisions.find(({ inPlace }) => !inPlace) ?? collisions[0];

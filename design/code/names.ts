@@ -3,7 +3,7 @@ import { capitalize } from '../../core/text/words';
 import type { ProjectFacts } from './types';
 
 /** Leaves room for the suffixes of tables and indexes within PostgreSQL's 63 bytes. */
-const maxNameLength = 24;
+export const maxNameLength = 24;
 
 /** Modules and process names that an application or the generated code has already, and atoms that cannot name a table. */
 const reservedNames: ReadonlySet<string> = new Set(

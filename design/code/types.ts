@@ -32,6 +32,10 @@ export interface GeneratedCode {
   readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */
   readonly refused?: string;
+  /** Set if the design's name is that of a module or table of the project. `text` is repeated in `notes`. `free` is a name to use instead. */
+  readonly naming?: { readonly text: string; readonly free?: string };
+  /** Says that the project's settings are for another number of members than the answers, and stay so. Repeated in `notes`. */
+  readonly keptMembers?: string;
   /** Set if the code needs connected nodes. */
   readonly needsMesh?: true;
   /** What such code requires of the deployment. */

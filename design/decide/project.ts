@@ -1,8 +1,9 @@
 /** Infers answers from a project's files, so that the user need not be asked. */
 import { packageOf } from '../../core/libraries/functions';
 import type { ReleaseSetup } from '../../core/libraries/release-setup';
+import { backtickedName } from '../../core/text/markdown';
 import type { QuestionId, Service } from './questions';
-import type { Situation } from './types';
+import type { Decision, Question, Situation } from './types';
 
 const services: readonly Service[] = ['postgres', 'store', 'redis', 'etcd', 'kafka'];
 
@@ -63,6 +64,33 @@ export function inferredAnswerSourcesOf(situation: Situation, project: Project):
     disks: `${project.namedByAddress}, which names nodes by IP address; disks were not checked`,
   };
   return Object.fromEntries(Object.entries(sources).filter(([id]) => id in inferred && String(inferred[id]) === String(situation[id])));
+}
+
+/** Kubernetes workloads whose pods get a new name and disk with each deploy. */
+const statelessWorkloads: readonly string[] = ['Deployment', 'ReplicaSet', 'DaemonSet', 'Rollout'];
+
+/** Says that such a workload runs the application, unless a StatefulSet does too. */
+export function statelessWorkloadOf({ deployment }: Project): string | undefined {
+  const pods = (deployment?.nodes ?? []).flatMap(({ container }) => (container?.pod ? { ...container.pod, path: container.path } : []));
+  const pod = pods.some(({ kind }) => kind === 'StatefulSet') ? undefined : pods.find(({ kind }) => statelessWorkloads.includes(kind));
+  return pod && `A Kubernetes ${pod.kind} runs this application (${backtickedName(pod.path)})`;
+}
+
+export function withProjectNote(question: Question, project: Project): Question {
+  const workload = question.id === 'disks' && statelessWorkloadOf(project);
+  return workload ? { ...question, note: `${workload}, so today they do not. Yes means that you move it to a StatefulSet.` } : question;
+}
+
+/** Rewords the next question and the assumption about names and disks, where the project's files contradict that assumption. */
+export function inProjectTerms(decision: Decision, project: Project): Decision {
+  if (!statelessWorkloadOf(project)) return decision;
+  const { next, assumed } = decision;
+  const text = 'You move the application to a StatefulSet, so that nodes keep their names and disks.';
+  return {
+    ...decision,
+    assumed: assumed.map((one) => (one.question === 'disks' ? { ...one, text } : one)),
+    ...(next && { next: withProjectNote(next, project) }),
+  };
 }
 
 export type Database = 'PostgreSQL' | 'MySQL' | 'SQLite' | 'SQL Server';

@@ -16,10 +16,10 @@ export type QuestionDefinition = {
 } & (
   | { readonly kind: 'one' | 'many'; readonly choices: readonly Choice[] }
   | { readonly kind: 'yes-no'; readonly clauses: readonly [yes: string, no: string] }
-  | { readonly kind: 'number'; readonly range: { readonly minimum: number; readonly maximum: number; readonly unit: string } }
+  | { readonly kind: 'number'; readonly range: NonNullable<Question['range']> }
 );
 
-export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit', 'Minimum', 'Maximum'] as const;
+export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit', 'Whole', 'Minimum', 'Maximum'] as const;
 export const choiceLabels = ['Id', 'Detail', 'Clause', 'Alone'] as const;
 
 /** Parses the questions, keyed by id, in document order. */
@@ -38,7 +38,7 @@ function parseQuestion(page: Document, section: Section): readonly [id: string, 
   if (kind === 'yes-no') return [id, { ...asked, kind, clauses: [prose.text('Yes'), prose.text('No')] }];
   if (kind !== 'number') return [id, { ...asked, kind, choices: section.sections.map((choice) => choiceOf(page, choice)) }];
   const range = { minimum: Number(prose.text('Minimum')), maximum: Number(prose.text('Maximum')), unit: prose.text('Unit') };
-  return [id, { ...asked, kind, range }];
+  return [id, { ...asked, kind, range: prose.has('Whole') ? { ...range, isWhole: true } : range }];
 }
 
 function choiceOf(page: Document, section: Section): Choice {

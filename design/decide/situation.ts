@@ -62,7 +62,10 @@ export function fieldParserFor(question: Question): FieldParser {
   const isMeasure = question.range?.unit === 'GB' || question.range?.unit === 'ms';
   return (value, source) => {
     if (isBlank(value)) return undefined;
-    return parseAnswer(question, isAmbiguousNumber(source) && (!isMeasure || source.endsWith('0')) ? source : value);
+    if (isAmbiguousNumber(source) && (!isMeasure || source.endsWith('0'))) return parseAnswer(question, source);
+    // Stored answers can have a fraction of a node, and must still open.
+    const number = question.range?.isWhole && !isAmbiguousNumber(value) ? numberIn(value) : undefined;
+    return parseAnswer(question, number !== undefined && number >= (question.range?.minimum ?? 0) ? Math.ceil(number) : value);
   };
 }
 
@@ -145,10 +148,11 @@ export function parseAnswer(question: Question, value: unknown): ParseResult {
         return {
           expected: `${value.trim().replace('.', '')} or ${unambiguousDecimal(value)}: the dot could be a thousands separator or a decimal point.`,
         };
-      const { minimum, maximum, unit } = question.range ?? { minimum: 0, maximum: Number.MAX_SAFE_INTEGER, unit: '' };
+      const { minimum, maximum, unit, isWhole } = question.range ?? { minimum: 0, maximum: Number.MAX_SAFE_INTEGER, unit: '' };
       const number = numberIn(value);
       const isThere = number !== undefined && number >= minimum && number <= maximum;
-      return isThere ? { value: number } : { expected: `a number from ${minimum} to ${maximum} (${unit}).` };
+      if (!isThere) return { expected: `a number from ${minimum} to ${maximum} (${unit}).` };
+      return isWhole && !Number.isInteger(number) ? { expected: `a whole number of ${unit}.` } : { value: number };
     }
     case 'one':
     case 'many': {

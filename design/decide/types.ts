@@ -27,6 +27,8 @@ export interface Question {
   readonly text: string;
   /** One line on how the answer affects the decision. */
   readonly help: string;
+  /** What the project's files say about the question, with code in backticks. */
+  readonly note?: string;
   readonly kind: 'one' | 'many' | 'number' | 'yes-no';
   /** Set for the question kinds `one` and `many`. */
   readonly choices?: readonly {
@@ -39,7 +41,7 @@ export interface Question {
     readonly alone?: true;
   }[];
   /** Set for the question kind `number`. */
-  readonly range?: { readonly minimum: number; readonly maximum: number; readonly unit: string };
+  readonly range?: { readonly minimum: number; readonly maximum: number; readonly unit: string; readonly isWhole?: true };
 }
 
 /** The engine's result, sized for one screen. Each text is a plain sentence, with code in backticks. */

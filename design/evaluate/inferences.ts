@@ -4,7 +4,7 @@ import type { ProjectFacts } from '../code/types';
 import { bestRecommendationFor, isGoodFit, selectedOptionOf, useCaseOf } from '../decide/decide';
 import { kinds } from '../decide/kinds/index';
 import type { Option } from '../decide/option';
-import { inferredAnswerSourcesOf } from '../decide/project';
+import { inferredAnswerSourcesOf, statelessWorkloadOf } from '../decide/project';
 import { answersOf, clauseOf, type QuestionId } from '../decide/questions';
 import { optionFor, rank } from '../decide/rank';
 import type { Decision } from '../decide/types';
@@ -23,7 +23,9 @@ export function inferencesOf(decision: Decision, option: Option, project: Projec
   });
   const isInDoubt = project.idleByAddress && option.decides === 'majority' && situation.disks === undefined;
   const idle = `No file turns on ${project.idleByAddress}. If a secret does, node names change with each deploy, and members need stable ones.`;
-  return [...reversalOf(decision, option), ...rulingOut, ...(isInDoubt ? [idle] : [])];
+  const workload = option.decides === 'majority' && answersOf(situation).disks === undefined && statelessWorkloadOf(project);
+  const move = `${workload}. This design needs stable names and disks, and assumes that you move it to a StatefulSet.`;
+  return [...reversalOf(decision, option), ...rulingOut, ...(isInDoubt ? [idle] : []), ...(workload ? [move] : [])];
 }
 
 /** Questions that do not ask about durability, but whose answer can move the data from a disk into memory. */

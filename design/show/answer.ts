@@ -136,10 +136,11 @@ function renderSummary(report: Report, explained: number): string {
 }
 
 function codeLines(code: GeneratedCode): readonly string[] {
-  const { files, module, none, tested } = code;
+  const { files, module, none, tested, naming } = code;
   if (files.length === 0) return none === undefined ? [] : [`**Code**: ${proseMarkdown(none)}`, ''];
+  const name = naming ? [`**Name**: ${proseMarkdown(naming.text)}`, ''] : [];
   const isNamed = files.some(({ text }) => text.includes(`defmodule ${module} `));
-  return [`**Code**: ${codeSpan(isNamed ? module : (files[0]?.path ?? ''))}. ${proseMarkdown(tested?.text ?? '')}`.trimEnd(), ''];
+  return [`**Code**: ${codeSpan(isNamed ? module : (files[0]?.path ?? ''))}. ${proseMarkdown(tested?.text ?? '')}`.trimEnd(), '', ...name];
 }
 
 function titledBlock(title: string, lines: readonly string[]): readonly string[] {

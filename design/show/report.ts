@@ -7,6 +7,7 @@ import type { GeneratedCode, ProjectFacts } from '../code/types';
 import { isUndecided, kindQuestion, optionFor, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
+import { inProjectTerms } from '../decide/project';
 import type { Decision, Recommendation, Situation } from '../decide/types';
 import { evaluate, subjectOf } from '../evaluate/evaluate';
 import { inferencesOf } from '../evaluate/inferences';
@@ -40,7 +41,7 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   if (!option || !use) throw new Error('Choose what to design first.');
   const code = codeForSelection(decided, project);
   const selected = withStepsFor(code, use, option);
-  const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
+  const decision = { ...inProjectTerms(decided, project), ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
   const fewerNodes = fewerNodesText(use, decided.situation, project);
   const inferences = inferencesOf(decision, subjectOf(decision, code).option, project);

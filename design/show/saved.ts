@@ -3,8 +3,9 @@
 import { escapeMarkdown } from '../../core/text/markdown';
 import type { ProjectFacts } from '../code/types';
 import { type ParsedAnswers, readAnswers } from '../decide/answers';
-import { isUndecided } from '../decide/decide';
+import { isUndecided, kindQuestion, questionsFor } from '../decide/decide';
 import { restoreFormat1 } from '../decide/format1/migrate';
+import { answerText } from '../decide/situation';
 import type { Situation } from '../decide/types';
 import { type FoundSection, readEmbeddedData, type Section, sectionsOf } from '../shared/learnings';
 import { choiceIn, type SavedChoice } from './choice';
@@ -49,6 +50,8 @@ export interface SavePlan {
   readonly section: Section;
   /** The Decision lines that saving replaces or removes. Callers must show them to the user. */
   readonly replaced: readonly string[];
+  /** The saved answers that it changes, each with its question and the new answer. */
+  readonly changed: readonly string[];
 }
 
 /**
@@ -83,7 +86,18 @@ export function planSaveAll(reports: readonly [Report, ...Report[]], text: strin
     return withHistory(report, before);
   };
   const section = decisionSection(continued(reports[0]), ...reports.slice(1).map(continued));
-  return { section, replaced: [...replaced].flatMap(({ sentence }) => sentence ?? []) };
+  const changed = saved ? reports.flatMap(({ decision }) => changedAnswersIn(saved, decision.situation)) : [];
+  return { section, replaced: [...replaced].flatMap(({ sentence }) => sentence ?? []), changed };
+}
+
+function changedAnswersIn(saved: SavedDecision, situation: Situation): readonly string[] {
+  const before = saved.situations[saved.design ? savedPartIndex(saved, situation) : 0];
+  if (!before) return [];
+  const sorted = (value: Situation[string]) => (Array.isArray(value) ? [...value].sort() : value);
+  return [kindQuestion, ...questionsFor(situation.kind)].flatMap((question) => {
+    const [old, now] = [before, situation].map((one) => answerText(question, sorted(one[question.id])));
+    return old === now ? [] : `${question.text} ${old} → ${now}.`;
+  });
 }
 
 function savedDecisionFor({ decision }: Report, text: string): SavedDecision | undefined {

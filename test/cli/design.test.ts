@@ -354,6 +354,21 @@ test('interactive decide filters use cases by keywords, and ends with a command 
   assert.match(stderr, /Wrote [1-9]/);
 });
 
+test('interactive decide asks before it replaces a decision with other answers', { skip: !hasTerminal }, async (t) => {
+  const cwd = directory(t, {});
+  await netsplit(['decide', '--kind', 'ids', '--set', 'nodes=7', '--write'], { cwd });
+  const saved = read(cwd, 'project-learnings.md');
+  for (const reply of ['\r', 'y\r']) {
+    const { status, seen } = await inTerminal(['decide', '--write', '--set', 'numbering=time', '--set', 'runs=none'], cwd, [
+      'ids\r',
+      reply,
+    ]);
+    assert.equal(status, 0, seen);
+    assert.match(seen, /7 nodes → Not known[\s\S]*Replace it\?/);
+    assert.equal(read(cwd, 'project-learnings.md') === saved, reply === '\r');
+  }
+});
+
 test('Ctrl-C or Ctrl-D in interactive decide exits with 2 and writes nothing', { skip: !hasTerminal }, async (t) => {
   for (const stop of ['\u0003', '\u0004']) {
     const cwd = directory(t, {});

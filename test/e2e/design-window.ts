@@ -20,6 +20,12 @@ export async function chooseKind(kind: string, query = kind): Promise<void> {
   await page.keyboard.press('Enter');
 }
 
+/** Clicks *Create the files*, and accepts the assumed answer of each question that the page asks first. */
+export async function createFiles(...questions: readonly string[]): Promise<void> {
+  await designPage().getByRole('button', { name: 'Create the files' }).click();
+  for (const name of questions) await designPage().getByRole('group', { name }).getByRole('button', { name: 'I do not know' }).click();
+}
+
 /** A button of the proposed changes. */
 export function previewButton(name: 'Apply' | 'Discard'): Locator {
   return workbench.preview.locator(`#${name.toLowerCase()}`);

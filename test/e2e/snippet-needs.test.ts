@@ -5,7 +5,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../support/snippet-needs';
-import { chooseKind, designPage, previewButton, waitForFileText } from './design-window';
+import { chooseKind, createFiles, previewButton, waitForFileText } from './design-window';
 import { folder, setFolderSettings, story, workbench } from './window';
 
 const projectFiles = (): Files =>
@@ -116,6 +116,7 @@ step('Insert Snippet brings the offer too, and Discard changes nothing', async (
   await lens('horde-supervisor').click();
   await previewButton('Discard').click();
   await lens('horde-supervisor').waitFor();
+  await workbench.page.locator('.monaco-editor.focused').waitFor();
   assert.deepEqual(projectFiles(), before);
 });
 
@@ -178,7 +179,7 @@ umbrellaStep('the wizard asks for an application too', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
   await chooseKind('Replicated state');
   await answer('Which application starts it?', 'apps/store');
-  await designPage().getByRole('button', { name: 'Create the files' }).click();
+  await createFiles('Do nodes keep their names', 'while disconnected', 'Can the nodes connect');
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
   await workbench.run('Notifications: Clear All Notifications');

@@ -287,13 +287,15 @@ test('another option can be picked by keyboard or in the comparison, is used by 
   await page.page.getByRole('button', { name: 'Pick CRDT with delta_crdt' }).click();
   await page.page.locator('.verdict').getByText('AP, eventual').waitFor();
   await page.page.getByRole('button', { name: 'Pick Postgres', exact: true }).click();
+  const picked = { ...fiveNodes, network: 'private', disks: true, offline: false, option: 'postgres' };
+  await show(page, picked);
   for (const name of ['Create the files', 'Save the decision', 'Simulate a partition'])
     await page.page.getByRole('button', { name }).click();
   await page.asked('simulate');
   for (const type of ['create-files', 'save', 'simulate'] as const)
     assert.deepEqual(
       page.said.find((message) => message.type === type),
-      { type, answers: { ...fiveNodes, option: 'postgres' } },
+      { type, answers: picked },
     );
   await page.reload();
   await page.page.getByRole('button', { name: 'Picked Postgres', pressed: true }).waitFor();
@@ -435,13 +437,15 @@ test('a number field accepts thousands separators and shows an error for invalid
     await field.press('Enter');
     assert.equal(await field.getAttribute('aria-invalid'), 'true', wrong);
   }
+  await field.fill('2.5');
+  await page.page.locator('.note.error', { hasText: 'Expected a whole number of nodes' }).waitFor();
   await field.fill('1,200');
   await field.press('Enter');
   await page.page.locator('.answered', { hasText: '1,200 nodes' }).waitFor();
 });
 
 test('the project prefills answers and module names, and the buttons send the current answers', async () => {
-  const page = await openPage({ state: { answers: { ...seats, nodes: 5 } } });
+  const page = await openPage({ state: { answers: { ...seats, nodes: 5, held: 'moment' } } });
   await page.tell({ type: 'project', project: shop });
   await page.page.locator('.answered', { hasText: 'Postgres' }).waitFor();
   await openTab(page, 'Code');
@@ -459,14 +463,14 @@ test('the project prefills answers and module names, and the buttons send the cu
   await page.page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
   await page.page.getByRole('button', { name: 'Simulate a partition' }).click();
   await page.asked('simulate');
-  const answers = { app: 'shop', runs: ['postgres'], ...seats, nodes: 5 };
+  const answers = { app: 'shop', runs: ['postgres'], ...seats, nodes: 5, held: 'moment' };
   assert.deepEqual(
     page.said.filter(({ type }) => type !== 'copy' && type !== 'name'),
     [
       { type: 'ready' },
       { type: 'create-files', answers },
       { type: 'save', answers },
-      { type: 'simulate', answers: { ...answers, kind: 'cart', runs: ['none'] } },
+      { type: 'simulate', answers: { app: 'shop', nodes: 5, kind: 'cart', runs: ['none'] } },
     ],
   );
   assert.match((await page.asked('copy')).text, /^defmodule Shop\.SeatReservations do/);

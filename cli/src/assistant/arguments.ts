@@ -19,7 +19,9 @@ const choiceSchema = ({ choices = [] }: Question) => z.enum(choices.map(({ id })
 function answerSchema(question: Question) {
   const { kind, range } = question;
   const choice = choiceSchema(question);
-  const schema = { one: choice, many: z.array(choice), 'yes-no': z.boolean(), number: z.number().min(range?.minimum ?? 0) }[kind];
+  const number = z.number().min(range?.minimum ?? 0);
+  const whole = number.refine(Number.isInteger, 'expected a whole number');
+  const schema = { one: choice, many: z.array(choice), 'yes-no': z.boolean(), number: range?.isWhole ? whole : number }[kind];
   return schema.describe(question.text).optional();
 }
 

@@ -180,6 +180,7 @@ function briefDecision(report: Report, includesCode: boolean): string {
     `${name}, ${score} of 10: ${why}`,
     ...newServiceLines(report),
     ...(report.fewerNodes ? [report.fewerNodes] : []),
+    ...(report.code.naming && !includesCode ? [report.code.naming.text] : []),
     ...(includesCode && report.code.files.length > 0 ? [] : report.inferences),
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
@@ -198,6 +199,6 @@ function briefDecision(report: Report, includesCode: boolean): string {
 }
 
 /** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */
-function formatQuestion({ id, text, choices }: Question): string {
-  return `${text} (\`${id}\`${choices ? `: ${choices.map((choice) => choice.id).join(', ')}` : ''})`;
+function formatQuestion({ id, text, note, choices }: Question): string {
+  return `${text} (\`${id}\`${choices ? `: ${choices.map((choice) => choice.id).join(', ')}` : ''})${note ? ` ${note}` : ''}`;
 }

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { escapeMarkdown } from '../../../core/text/markdown';
 import { countWithNoun } from '../../../core/text/words';
 import type { ProjectFacts } from '../../../design/code/types';
+import { isOtherKind, withKind } from '../../../design/decide/change-of-kind';
 import { headlineOf, irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
@@ -23,7 +24,7 @@ import { cacheOf } from '../cache/index';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
-import { askDecision } from '../design/prompts';
+import { askDecision, confirm } from '../design/prompts';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import {
@@ -93,7 +94,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);
   const known = { ...situationFromProject(project), ...set };
-  const asked = given ? given.situations.map((one) => ({ ...known, ...one, ...set })) : [(await askDecision(known, host)).situation];
+  const asked = given
+    ? given.situations.map((one) => ({ ...known, ...one, ...set }))
+    : [(await askDecision(known, project, host)).situation];
   const reports = await Promise.all(
     asked.map(async (one, index) => {
       const report = reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project);
@@ -105,7 +108,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const design = given?.design;
   noteInputProblems(design, reports, host);
   if (directory !== undefined) rejectOptionsWithoutCode(reports);
-  if (knowledgeBase) saveDecisions(knowledgeBase, [first, ...others], design, project, host);
+  if (knowledgeBase) await saveDecisions(knowledgeBase, [first, ...others], given, project, host);
   const format = chosenFormat ?? defaultFormatFor(given);
   const isBrief = format === 'text' && directory !== undefined;
   if (chosenFormat || !knowledgeBase)
@@ -173,16 +176,25 @@ function rejectOptionsWithoutCode(reports: readonly Report[]): void {
     throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
 }
 
-function saveDecisions(
+/** After its questions, the wizard asks before it replaces a decision. With the answers on the command line, `--write` is the consent. */
+async function saveDecisions(
   knowledgeBase: KnowledgeBase,
   [first, ...others]: Reports,
-  design: Format1 | undefined,
+  given: GivenAnswers | undefined,
   project: ProjectFacts,
   host: Host,
-): void {
+): Promise<void> {
   const text = knowledgeBase.read();
-  const { section, replaced } = design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
+  const { section, replaced, changed } = given?.design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
+  if (!given && replaced.length + changed.length > 0) {
+    const saved = [...replaced, ...changed].join('\n');
+    host.note(printableLines(`${knowledgeBase.shown} has another decision for “${titleOf(first.decision.situation)}”.\n${saved}`));
+    if (await confirm('Replace it?', host)) knowledgeBase.write(section);
+    else host.note('the decision was not saved. To save it beside the other one, give it a `--name`.');
+    return;
+  }
   knowledgeBase.write(section);
+  if (changed.length > 0) host.note(`the saved answers were replaced. ${changed.join(' ')}`);
   for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
 }
 
@@ -190,7 +202,7 @@ function noteOpenQuestions(reports: readonly Report[], design: Format1 | undefin
   for (const { situation, next } of reports.map(({ decision }) => decision))
     if (next)
       host.note(
-        `the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text} Pass \`--set ${next.id}=ANSWER\`.`,
+        `the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}${next.note ? ` ${printableLines(next.note)}` : ''} Pass \`--set ${next.id}=ANSWER\`.`,
       );
 }
 
@@ -281,14 +293,22 @@ function readGivenAnswers(parsed: ParsedArguments, host: Host): GivenAnswers | u
   if (kind !== undefined && kindQuestion) {
     const read = parseAnswer(kindQuestion, kind);
     if ('expected' in read) throw new Failure(`\`--kind ${kind}\`: expected ${read.expected}${kindHint(kind)}`);
-    // A choice that was saved for another kind does not apply.
-    const choices = given.choices?.filter((_, index) => given.situations[index]?.kind === read.value);
-    return { ...given, ...(choices && { choices }), situations: given.situations.map((one) => ({ ...one, kind: String(read.value) })) };
+    return givenForKind(given, String(read.value), host);
   }
   if (given.situations.every((one: Situation) => one.kind !== undefined)) return given;
   if (file !== undefined) throw new Failure(`\`${file}\` does not specify a use case: add \`kind: …\`, or use \`--kind\`.`);
   if (host.stdin.isTTY && host.stderr.isTTY) return undefined;
   throw new Failure('no use case given. Use `--kind KIND` or `--answers FILE`, or run the command in a terminal.');
+}
+
+/** Applies `--kind` to the answers of one decision. The choice and the answers for another use case do not apply. */
+function givenForKind(given: GivenAnswers, kind: string, host: Host): GivenAnswers {
+  const [situation = {}] = given.situations;
+  const changed = withKind(situation, kind);
+  if (!isOtherKind(situation, kind)) return { ...given, situations: [changed] };
+  const dropped = Object.keys(situation).flatMap((id) => (id in changed ? [] : `\`${id}\``));
+  if (dropped.length > 0) host.note(`these answers are for \`kind: ${situation.kind}\`, and are left out: ${dropped.join(', ')}.`);
+  return { situations: [changed], ...(given.choices && { choices: [] }) };
 }
 
 /** Adds `--name` and `--option` to the answers. Throws a `Failure` for an invalid option. */

@@ -1,8 +1,10 @@
 /** The wizard's terminal prompts. The recommendation is shown between questions whenever it changes. */
 import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
+import type { ProjectFacts } from '../../../design/code/types';
 import { decide, headlineOf, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';
 import { type KindChoice, kindChoices, searchKinds } from '../../../design/decide/kind-search';
+import { withProjectNote } from '../../../design/decide/project';
 import { type ParseResult, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
@@ -11,20 +13,22 @@ import type { Host } from '../terminal/host';
 import { type Colours, coloursFor, printable } from '../terminal/text';
 
 /**
- * Asks questions while an answer can still change the decision. `project` has the answers already known. Throws a `Failure` if the input
+ * Asks questions while an answer can still change the decision. `known` has the answers that need no question. Throws a `Failure` if the input
  * ends early.
  */
-export async function askDecision(project: Situation, host: Host): Promise<Decision> {
+export async function askDecision(known: Situation, project: ProjectFacts, host: Host): Promise<Decision> {
   const { stdin, stderr } = host;
   const colours = coloursFor(stderr, host.env);
   const lines = createInterface({ input: stdin, output: stderr, terminal: true, prompt: '> ' });
   // Ctrl-C ends the input.
   lines.on('SIGINT', () => lines.close());
   let answers: Situation = {};
-  let decision = decide(answers, project);
+  let decision = decide(answers, known);
   let shown: string | undefined;
   const ask = (question: Question): void => {
-    stderr.write(`\n${question.id === 'kind' ? kindMenu(question, stderr.columns || 80, colours) : questionText(question, colours)}\n`);
+    stderr.write(
+      `\n${question.id === 'kind' ? kindMenu(question, stderr.columns || 80, colours) : questionText(withProjectNote(question, project), colours)}\n`,
+    );
     lines.prompt();
   };
   try {
@@ -42,7 +46,7 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
       if ('expected' in read) stderr.write(`${colours.yellow(printable(`Expected ${read.expected}`))}\n`);
       else {
         answers = { ...answers, [question.id]: read.value };
-        decision = decide(answers, project);
+        decision = decide(answers, known);
         if (!nextQuestionToAsk(decision, answers) || !decision.recommended) return decision;
         const option = decision.nothingFits ? 'none' : decision.recommended.option;
         stderr.write(
@@ -57,6 +61,20 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
   }
   stderr.write('\n');
   throw new Failure('input ended before the last question. Nothing was written.');
+}
+
+/** Asks a question whose default is no. */
+export async function confirm(question: string, { stdin, stderr }: Host): Promise<boolean> {
+  const lines = createInterface({ input: stdin, output: stderr, terminal: true, prompt: '> ' });
+  stderr.write(`${question} (y or n; Enter for no)\n`);
+  lines.on('SIGINT', () => lines.close());
+  lines.prompt();
+  try {
+    for await (const line of lines) return /^y(?:es)?$/i.test(line.trim());
+    return false;
+  } finally {
+    lines.close();
+  }
 }
 
 function shortRecommendation(decision: Decision, recommended: Recommendation, colours: Colours): string {
@@ -93,16 +111,20 @@ function choiceLines(shown: readonly KindChoice[], all: readonly KindChoice[], c
   return shown.map((one) => `${String(all.indexOf(one) + 1).padStart(4)}  ${one.text.padEnd(width)}  ${colours.dim(one.detail)}`);
 }
 
-function questionText({ text, help, kind, choices = [], range }: Question, colours: Colours): string {
+function questionText({ text, help, note, kind, choices = [], range }: Question, colours: Colours): string {
   const expected = {
     one: `1 to ${choices.length}`,
     many: `1 to ${choices.length}, several separated by commas`,
     'yes-no': 'y or n',
     number: `a number, ${range?.unit}`,
   }[kind];
-  return [colours.bold(text), help, ...choiceLines(choices, choices, colours), colours.dim(`(${expected}; Enter if you do not know)`)].join(
-    '\n',
-  );
+  return [
+    colours.bold(text),
+    help,
+    ...(note ? [printable(note)] : []),
+    ...choiceLines(choices, choices, colours),
+    colours.dim(`(${expected}; Enter if you do not know)`),
+  ].join('\n');
 }
 
 /** Parses a typed line as the answer to a question. Choices may be given by number or by id. */

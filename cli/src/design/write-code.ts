@@ -5,7 +5,7 @@ import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
 import { countWithNoun } from '../../../core/text/words';
-import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
+import { type Change, type Changes, changesFor, conflictIn, differenceText } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
 import { nextSteps } from '../../../design/code/steps';
@@ -19,6 +19,8 @@ import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { printableLines, shellQuote, withMixPrefix } from '../terminal/text';
 import { checkedCode, type LazyWorkspace } from './mix-project';
+
+const diffAdvice = 'To see the diff, run again without `--apply`.';
 
 /**
  * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. Reports the changes and
@@ -40,9 +42,9 @@ export async function writeCode(
   const changes = await changesOnDisk(code, root, host);
   const { differing } = changes;
   const edited = changes.edited.filter((file) => !own.has(file.path));
-  const conflict = conflictIn(changes);
+  const conflict = conflictIn(changes, code.naming?.free);
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
-  if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
+  if (apply && conflict) throw new Failure(`nothing was written: ${conflict} ${diffAdvice}`);
   const checked = await checkedCode(code, root, workspace);
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
@@ -57,7 +59,7 @@ export async function writeCode(
   if (main) say(`Wrote ${countWithNoun(created.length, 'file')}.`, ...listed([main]), ...helpers.map(shown));
   if (start) say(start);
   if (apply && edited.length > 0) say(`Changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited));
-  if (apply && differing.length > 0) say(`Kept your version of ${differing.map(shown).join(', ')}.`);
+  if (apply && differing.length > 0) say(`${differenceText(differing.map(shown))} Kept your version. ${diffAdvice}`);
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     say('Add to `deps` in mix.exs:', code.dependencies.map(dependencyText).join(',\n'));
   for (const edit of code.manual ?? []) say(`Change ${shown(edit)} by hand. ${edit.what}`, edit.text.trimEnd().replace(/^(?=.)/gm, '  '));

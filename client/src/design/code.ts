@@ -2,7 +2,7 @@
 import { type Memento, Uri, window, workspace } from 'vscode';
 import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun, joinWithAnd } from '../../../core/text/words';
-import { changesFor, conflictIn } from '../../../design/code/changes';
+import { changesFor, conflictIn, differenceText } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import { withOutlook } from '../../../design/code/outlook';
 import { nextSteps } from '../../../design/code/steps';
@@ -19,7 +19,7 @@ import { showPreview } from '../preview/preview';
 import type { Outcome } from '../workspace/knowledge-base';
 import { chooseProjectOrFolder } from '../workspace/projects';
 import { judgedIn, outlookIn } from './analysis';
-import { showNextSteps } from './next-steps';
+import { showDiff, showNextSteps } from './documents';
 import { hasDecodingErrors, projectOf, textOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
@@ -52,10 +52,11 @@ export async function previewGeneratedFiles(
     return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes.map(({ text }) => text)].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
   const changes = await changesFor(code, (path) => textOf(uriOf(path)));
-  const conflict = conflictIn(changes);
-  if (conflict) return { done: false, text: `Nothing was created: ${conflict}` };
-
   const { created, edited, differing } = changes;
+  const diffButton = { title: 'Show Diff', run: () => showDiff(folder, differing) };
+  const conflict = conflictIn(changes, code.naming?.free);
+  if (conflict) return void window.showErrorMessage(`Nothing was created: ${conflict}`, diffButton).then((choice) => choice?.run());
+
   for (const { path, before } of edited)
     if (await hasDecodingErrors(uriOf(path), before))
       return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
@@ -66,8 +67,11 @@ export async function previewGeneratedFiles(
   const checked = first && hasMixFile ? withOutlook(judged, await outlookIn(folder, [...created, ...edited]), true) : judged;
   const checklist = checklistOf(checked, true);
   const warnings = standaloneWarningsOf(report);
+  const kept = [
+    ...(differing.length > 0 ? [`${differenceText(differing.map(({ path }) => shown(path)))} Your version stays.`] : []),
+    ...(code.keptMembers ? [code.keptMembers] : []),
+  ];
   const remaining = [
-    ...(differing.length > 0 ? [`Your version of ${paths(differing)} was kept. Compare it with the wizard’s.`] : []),
     ...(unlisted.length > 0 ? [`Add ${unlisted.map(dependencyText).join(', ')} to your dependencies.`] : []),
     ...nextSteps(checked),
     ...(hasMixFile ? localRunSteps(code) : []),
@@ -88,21 +92,25 @@ export async function previewGeneratedFiles(
   const finish = async (text: string): Promise<undefined> => {
     if (trial) await offer.add(folder, trial);
     if (edits.length === 0) await window.showTextDocument(uriOf(first.path), { preview: false });
-    const buttons = [
+    const stepsButton = { title: 'Show Next Steps', run: () => showNextSteps(steps) };
+    const usual = [
       ...(code.needsMesh && hasMixFile ? [localClusterButton(folder)] : []),
-      { title: 'Show Next Steps', run: () => showNextSteps(steps) },
+      stepsButton,
       ...(trial ? [{ title: 'Test It on Real Nodes', run: () => offer.accept(folder, trial.path) }] : []),
     ];
-    void window.showInformationMessage(text + left, ...buttons).then((choice) => choice?.run());
+    // A notification has room for three buttons.
+    const buttons = differing.length > 0 ? [diffButton, stepsButton] : usual;
+    const show = kept.length > 0 ? window.showWarningMessage : window.showInformationMessage;
+    void show([text, ...kept].join(' ').replaceAll('`', '') + left, ...buttons).then((choice) => choice?.run());
   };
-  if (edits.length === 0) return finish('The files already exist.');
+  if (edits.length === 0) return finish(kept.length > 0 ? 'Nothing was created.' : 'The files already exist.');
   const amount = joinWithAnd([
     ...(created.length > 0 ? [countWithNoun(created.length, 'new file')] : []),
     ...(edited.length > 0 ? [`changes to ${countWithNoun(edited.length, 'file')}`] : []),
   ]);
   await showPreview({
     title: `Create the files for ${code.module}`,
-    caveats: left ? [left.trim()] : [],
+    caveats: [code.naming?.text ?? [], kept, left.trim() || []].flat(),
     warnings,
     steps: remaining,
     checklist,

@@ -8,7 +8,7 @@ import { toFile } from '../../../design/simulate/file/format';
 import { scenarioOfDecision } from '../../../design/simulate/scenario-for';
 import type { Scenario } from '../../../design/simulate/types';
 import { createOutbox, isAcknowledgement } from '../../webview/delivery';
-import { isRecord, isToExtension, type ToExtension, type ToPage } from '../../webview/messages';
+import { isRecord, isToExtension, type Reopened, type ToExtension, type ToPage } from '../../webview/messages';
 import { showDrillCommand } from '../drill/presenter';
 import type { Lab } from '../lab/lab';
 import { showOutcome } from '../ui/outcome';
@@ -39,11 +39,11 @@ let simulator: Page | undefined;
 let trials: Trials;
 
 /** Opens a design page prefilled with `answers`. `root` is the folder of the Mix project, if known. */
-export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
+export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, reopened?: Reopened): void {
   const page = openPagePanel(context, 'design', root);
   // Set the title here: when several panels open together, only the last one loads and can name itself.
   if (answers.kind !== undefined) setTabTitle(page.panel, titleOf(answers));
-  page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
+  page.tell({ type: 'answers', answers, ...reopened, ...(root && { root: root.toString() }) });
 }
 
 /** Opens the simulator, and loads `scenario` if given. */
@@ -148,7 +148,7 @@ async function handlePageMessage(
       case 'show-output':
         return void (await commands.executeCommand('testing.showMostRecentOutput'));
       case 'save':
-        return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root);
+        return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root, message.origin);
       case 'open':
         openDesignPage(context, readSituation(message.answers).situation, root);
         return undefined;

@@ -17,6 +17,7 @@ import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base'
 import { chooseProject, mixFileIn } from '../workspace/projects';
 import { openDesignPage } from './design-page';
 import { parseProjectUri, projectOf } from './project';
+import { originOf } from './save';
 
 /** An item of the wizard's opening quick pick: a use case for a new decision, or the answers of an earlier one. */
 interface WizardStart {
@@ -50,7 +51,8 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
   const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
   const file = await knowledgeBaseOf(folder);
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
-  if (verbatim === undefined) return openDesignPage(context, decision.situation, root, notice, where);
+  if (verbatim === undefined)
+    return openDesignPage(context, decision.situation, root, { notice, saved: where, origin: originOf(file, situation) });
   const document = await workspace.openTextDocument(file);
   const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? verbatim.replace(/\n.*/s, ''))));
   await window.showTextDocument(document, { selection: line.range });

@@ -1,10 +1,11 @@
 /** Saves a decision as a section of the knowledge base or as a separate decision record. */
 import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import { changesFor } from '../../../design/code/changes';
-import type { Decision } from '../../../design/decide/types';
+import type { Decision, Situation } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
-import { reportOf } from '../../../design/show/report';
+import { reportOf, titleOf } from '../../../design/show/report';
 import { planSaveOne } from '../../../design/show/saved';
+import { isSameText } from '../preview/changes';
 import { askOne } from '../ui/quick-input';
 import { chooseFolder, exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../workspace/knowledge-base';
@@ -15,8 +16,12 @@ import { projectOf, textOf } from './project';
 /** Conventional folders for decision records. The first is the default. */
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
 
+/** Identifies a decision in a knowledge base, so that a page can remember which one it was opened from. */
+export const originOf = (file: Uri, situation: Situation): string =>
+  JSON.stringify([`${file}`, situation.kind, situation.design, titleOf(situation)]);
+
 /** Asks where the decision is to be saved, and writes it there; undefined when the user picks nothing. */
-export async function saveDecision(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
+export async function saveDecision(decision: Decision, memory: Memento, root?: Uri, origin?: string): Promise<Outcome | undefined> {
   const folder =
     (root && workspace.getWorkspaceFolder(root)) ??
     (await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.'));
@@ -36,13 +41,18 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
     { label: name(file), detail: 'A separate decision record (MADR).', value: file },
   ]);
   if (chosen !== base) return chosen && writeRecord(file, record.text);
-  const { section, replaced } = planSaveOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
-  if (replaced.length > 0 && !(await confirmReplace(base, replaced.join(' '), report.selected.sentence))) return undefined;
+  const { section, replaced, changed } = planSaveOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
+  const differences = [
+    ...(replaced.length > 0 ? [`Saved: ${replaced.join(' ')}`, `New: ${report.selected.sentence}`] : []),
+    ...(changed.length > 0 ? [['These answers change:', ...changed].join('\n')] : []),
+  ];
+  if (differences.length > 0 && origin !== originOf(base, decision.situation) && !(await confirmReplace(base, differences)))
+    return undefined;
   return writeSection(section, folder);
 }
 
-async function confirmReplace(file: Uri, saved: string, next: string): Promise<boolean> {
-  const detail = `Saved: ${saved}\n\nNew: ${next}`.replaceAll('`', '');
+async function confirmReplace(file: Uri, differences: readonly string[]): Promise<boolean> {
+  const detail = differences.join('\n\n').replaceAll('`', '');
   const question = `Replace the decision in ${workspace.asRelativePath(file, false)}?`;
   return (await window.showWarningMessage(question, { modal: true, detail }, 'Replace')) !== undefined;
 }
@@ -68,7 +78,9 @@ async function writeRecord(file: Uri, text: string): Promise<Outcome | undefined
   else {
     const document = await workspace.openTextDocument(file);
     const [saved = shown, next = ''] = [document.getText(), text].map((record) => /^# (.+)/m.exec(record)?.[1]);
-    if (saved !== next && !(await confirmReplace(file, saved, next))) return undefined;
+    const differences =
+      saved === next ? ['The saved record has the same option, but other answers or text.'] : [`Saved: ${saved}`, `New: ${next}`];
+    if (!isSameText(document.getText(), text) && !(await confirmReplace(file, differences))) return undefined;
     edit.replace(file, new Range(document.positionAt(0), document.positionAt(document.getText().length)), text);
   }
   if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not write ${shown}.` };

@@ -30,7 +30,7 @@ import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
 import { localClusterButton } from '../cluster/offer';
 import { outlookIn } from '../design/analysis';
-import { showNextSteps } from '../design/next-steps';
+import { showNextSteps } from '../design/documents';
 import { hasDecodingErrors, textOf } from '../design/project';
 import { showPreview } from '../preview/preview';
 import { showOutcome } from '../ui/outcome';

@@ -28,6 +28,7 @@ export function answerView(page: DecidedPage): AnswerParts {
       ${title(prose(headlineOf(decision, selected)))}
       ${reasons(page)}
       ${pickedCaution(page)}
+      ${namingCaution(page)}
       ${view.notice ? html`<p class="callout caution" role="status">${prose(view.notice)}</p>` : nothing}
       ${view.saved ? html`<p class="note">${view.saved}</p>` : nothing}`,
     picture: partitionFigure(page),
@@ -74,19 +75,31 @@ function pickedCaution(page: DecidedPage): TemplateResult | typeof nothing {
   </p>`;
 }
 
+function namingCaution({ code: { naming }, name, focus }: DecidedPage): TemplateResult | typeof nothing {
+  if (!naming) return nothing;
+  const { text, free } = naming;
+  const rename = (to: string) => () => {
+    name(to);
+    focus('h1');
+  };
+  const link = free && html`<button type="button" class="link" @click=${rename(free)}>Use that name</button>`;
+  return html`<p class="naming callout caution">${prose(text)} ${link}</p>`;
+}
+
 function actions(page: DecidedPage): TemplateResult {
-  const { decision, selected, code, trial, ask } = page;
+  const { decision, selected, code, trial, view, ask } = page;
   const hasFiles = code.files.length > 0;
   const simulated = simulatedOptionOf(decision);
   const standIn = html`<span class="note" title="The simulator has no model of this option, and shows ${simulated ? `“${simulated.name.replaceAll('`', '')}”` : 'its examples'}.">(${simulated ? 'closest model' : 'examples only'})</span>`;
-  const request = (type: 'create-files' | 'save' | 'simulate') => ({ type, answers: decision.situation });
-  const button = (text: string, type: 'create-files' | 'save') =>
-    html`<vscode-button ?secondary=${trial !== undefined} @click=${() => ask(request(type))}>${text}</vscode-button>`;
+  const answers = decision.situation;
+  const save = { type: 'save', answers, ...(view.origin !== undefined && { origin: view.origin }) } as const;
+  const button = (id: string, text: string, click: () => void) =>
+    html`<vscode-button id=${id} ?secondary=${trial !== undefined} @click=${click}>${text}</vscode-button>`;
   return html`<div class="actions">
-    ${hasFiles ? button('Create the files', 'create-files') : nothing}
+    ${hasFiles ? button('create', 'Create the files', page.createFiles) : nothing}
     ${trialButton(page)}
-    ${hasFiles ? linkButton(page, 'Save the decision', request('save')) : button('Save the decision', 'save')}
-    <span>${linkButton(page, 'Simulate a partition', request('simulate'))} ${simulated?.option === selected.option ? nothing : standIn}</span>
+    ${hasFiles ? linkButton(page, 'Save the decision', save) : button('save', 'Save the decision', () => ask(save))}
+    <span>${linkButton(page, 'Simulate a partition', { type: 'simulate', answers })} ${simulated?.option === selected.option ? nothing : standIn}</span>
   </div>`;
 }
 

@@ -1,6 +1,7 @@
 /** The answers so far and the assumed ones, as chips that open their questions. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { capitalize } from '../../../core/text/words';
+import { clusterQuestions } from '../../../design/decide/change-of-kind';
 import { neverAsked, questionsFor } from '../../../design/decide/decide';
 import { clauseOf, type QuestionId } from '../../../design/decide/questions';
 import { answerText, unknownAnswer } from '../../../design/decide/situation';
@@ -9,9 +10,6 @@ import { textField } from '../fields';
 import { prose } from '../prose';
 import { kindField } from './kind-field';
 import type { Page } from './model';
-
-/** Questions about the cluster itself, which the evaluation uses for every use case. */
-const clusterQuestions: readonly string[] = ['runs', 'network', 'nodes', 'regions', 'platform'] satisfies QuestionId[];
 
 /** Questions whose assumed answer risks no data, or is covered by the printed limit. They are folded while another question is open. */
 const harmlessQuestions: readonly string[] = [
@@ -35,8 +33,11 @@ function closedQuestionsOf({ decision, question, answers }: Page): Readonly<Reco
   const canWait = (id: string) => unasked.includes(id) || (question !== undefined && harmlessQuestions.includes(id));
   const decides = (id: string) => decision.assumed.some((one) => one.question === id);
   // The node count is listed even if it decides nothing, because the diagram shows it.
-  const assumed = open.filter(({ id }) => id in situation || (id === 'nodes' ? id in answers : decides(id) && !canWait(id)));
-  const isOffered = ({ id }: Question) => id in answers || decides(id) || clusterQuestions.includes(id) || unasked.includes(id);
+  const isAssumed = (id: string) => id in answers || decides(id);
+  const assumed = open.filter(
+    ({ id }) => (id in situation && isAssumed(id)) || (id === 'nodes' ? id in answers : decides(id) && !canWait(id)),
+  );
+  const isOffered = ({ id }: Question) => id in situation || isAssumed(id) || clusterQuestions.includes(id) || unasked.includes(id);
   return { given, assumed, more: open.filter((one) => !assumed.includes(one) && isOffered(one)) };
 }
 
@@ -45,7 +46,7 @@ export function answersView(page: Page): TemplateResult {
   const isSettled = !page.question && page.decision.assumed.length === 0;
   const moreQuestions = html`<details class="more">
     <summary>More questions</summary>
-    ${more.map((one) => answerButton(page, one, html`<span>${one.text}</span> <em class="quiet">${fullAnswerText(page, one)}</em>`))}
+    ${more.map((one) => answerButton(page, one, html`<span>${one.text}</span> <em class="quiet">${assumptionText(page, one)}</em>`))}
   </details>`;
   return html`<section class="answers" aria-label="Answers">
     <div class="subject">
@@ -79,24 +80,22 @@ function chip(page: Page, question: Question): TemplateResult {
   const origin = source ? html`<em class="quiet">from ${prose(/`[^`]+\.[a-z]+`$/.exec(source)?.[0] ?? source)}</em>` : nothing;
   const text = chipText(page, question);
   const spoken = `${question.text} ${assumptionFor(page, question) === undefined ? '' : 'Assumed:'}`;
-  const label = text === question.text ? nothing : html`<span class="quiet-caption">${spoken}</span>`;
-  return answerButton(page, question, html`${label} <strong>${text}</strong> ${origin}`);
+  return answerButton(page, question, html`<span class="quiet-caption">${spoken}</span> <strong>${text}</strong> ${origin}`);
 }
 
 /** Words an answer so that it is clear without its question. */
 function chipText(page: Page, question: Question): string {
   const given = page.decision.situation[question.id];
   const value = isGiven(given) ? given : assumptionFor(page, question);
-  if (value === undefined) return page.decision.assumed.find((one) => one.question === question.id)?.text.slice(0, -1) ?? question.text;
+  const stated = page.decision.assumed.find((one) => one.question === question.id)?.text.slice(0, -1);
+  if (value === undefined) return stated ?? `${capitalize(question.id)} not known`;
+  if (stated && question.kind === 'yes-no') return stated;
   if (question.kind === 'number' || question.kind === 'many') return answerText(question, value);
   return question.id === 'network' && value === 'private' ? 'Private network' : capitalize(clauseOf(question.id as QuestionId, value));
 }
 
-function fullAnswerText(page: Page, question: Question): string {
-  const assumption = assumptionFor(page, question);
-  return assumption === undefined
-    ? answerText(question, page.decision.situation[question.id])
-    : `Assumed: ${answerText(question, assumption)}`;
+export function assumptionText(page: Page, question: Question): string {
+  return assumptionFor(page, question) === undefined ? 'Not known' : `Assumed: ${chipText(page, question)}`;
 }
 
 function answerButton(page: Page, question: Question, content: TemplateResult): TemplateResult {

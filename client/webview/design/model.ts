@@ -13,6 +13,14 @@ export interface ViewState {
   readonly notice?: string | undefined;
   /** Where and when the reopened decision was saved. It is cleared together with `notice`. */
   readonly saved?: string | undefined;
+  /** Identifies the saved decision that the page was opened from. Saving replaces that one without asking. */
+  readonly origin?: string | undefined;
+  /** The questions that were answered for an earlier use case. They do not count towards the limit of questions. */
+  readonly carried?: readonly string[] | undefined;
+  /** Set while *Create the files* waits for an answer: the sentence of the design that it was clicked for. */
+  readonly creating?: string | undefined;
+  /** Set until the next change after *Create the files*. VS Code unloads the page behind the preview, so the page restores the focus itself. */
+  readonly isAtCreate?: boolean | undefined;
   /** The id of the open tab. */
   readonly tab?: string | undefined;
   /** The path of the generated file that is shown. */
@@ -42,6 +50,8 @@ export interface Page {
   name(text: string): void;
   /** Selects an option to show. Passing none clears the user's selection, as does passing the recommended option if it fits. */
   pick(option?: string): void;
+  /** Opens the preview of the files, or first a question whose assumed answer risks data. */
+  createFiles(): void;
   /** Replaces several answers at once. */
   relax(answers: Situation): void;
   /** Moves the focus to the first element that matches. */

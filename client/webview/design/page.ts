@@ -1,11 +1,15 @@
 /** The CAP Design Wizard: holds the answers, and renders the questions and the decision again after every change. */
+
+import type { VscodeButton } from '@vscode-elements/elements/dist/vscode-button/vscode-button.js';
 import type { VscodeTextfield } from '@vscode-elements/elements/dist/vscode-textfield/vscode-textfield.js';
 import { html, render, type TemplateResult } from 'lit';
 import { readAnswers } from '../../../design/decide/answers';
-import { decide, isUndecided, nextQuestionToAsk, useCaseOf } from '../../../design/decide/decide';
-import { inferredAnswerSourcesOf, situationFromProject } from '../../../design/decide/project';
+import { isOtherKind, withKind } from '../../../design/decide/change-of-kind';
+import { decide, isUndecided, nextQuestionToAsk, selectedOptionOf, useCaseOf } from '../../../design/decide/decide';
+import { inferredAnswerSourcesOf, inProjectTerms, situationFromProject, withProjectNote } from '../../../design/decide/project';
+import { riskyQuestionsOf } from '../../../design/decide/risks';
 import { readSituation } from '../../../design/decide/situation';
-import type { Situation } from '../../../design/decide/types';
+import type { Question, Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
 import { connectToExtension } from '../host';
 import { isRecord, type SerializedProjectFacts } from '../messages';
@@ -24,7 +28,7 @@ export function startDesignPage(root: HTMLElement): void {
     if (message.type === 'project') {
       project = message.project;
       fromProject = situationFromProject(project);
-      update(situation, {});
+      update(situation, { isAtCreate: view.isAtCreate });
     }
     if (message.type === 'trials') {
       trials = message.trials;
@@ -33,7 +37,7 @@ export function startDesignPage(root: HTMLElement): void {
     if (message.type === 'answers') {
       isLoading = false;
       projectRoot = message.root;
-      update(readSituation(message.answers).situation, { notice: message.notice, saved: message.saved });
+      update(readSituation(message.answers).situation, { notice: message.notice, saved: message.saved, origin: message.origin });
     }
   });
   const state = line.loadState();
@@ -50,6 +54,8 @@ export function startDesignPage(root: HTMLElement): void {
     file: textOrNothing(kept.file),
     notice: textOrNothing(kept.notice),
     saved: textOrNothing(kept.saved),
+    origin: textOrNothing(kept.origin),
+    carried: Array.isArray(kept.carried) ? kept.carried.map(String) : undefined,
   };
   let project: SerializedProjectFacts = { dependencies: [], files: [] };
   // Restore the answers derived from the project, so that a page returning from the background shows the same decision until the project is
@@ -60,7 +66,12 @@ export function startDesignPage(root: HTMLElement): void {
   let tabName: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
-    view = { ...view, ...(next !== situation && { notice: undefined, saved: undefined }), ...change };
+    view = {
+      ...view,
+      isAtCreate: undefined,
+      ...(next !== situation && { notice: undefined, saved: undefined, creating: undefined }),
+      ...change,
+    };
     situation = next;
     line.saveState({
       answers: situation,
@@ -70,6 +81,9 @@ export function startDesignPage(root: HTMLElement): void {
       file: view.file,
       notice: view.notice,
       saved: view.saved,
+      origin: view.origin,
+      carried: view.carried,
+      isAtCreate: view.isAtCreate,
     });
     show();
     nameTab();
@@ -83,7 +97,9 @@ export function startDesignPage(root: HTMLElement): void {
   }
 
   function show(): void {
-    const decision = decide(situation, fromProject);
+    const decision = inProjectTerms(decide(situation, fromProject), project);
+    const counted = Object.fromEntries(Object.entries(situation).filter(([id]) => !view.carried?.includes(id)));
+    const question = view.opened ?? nextQuestionToAsk(decision, counted);
     const { option: _option, ...unpicked } = situation;
     const { partition: _partition, ...withoutChoices } = unpicked;
     const { name: _name, ...unnamed } = situation;
@@ -93,24 +109,21 @@ export function startDesignPage(root: HTMLElement): void {
       answers: { ...(platform && { platform }), ...useCaseOf(decision.situation)?.answers },
       sources: inferredAnswerSourcesOf(decision.situation, project),
       view,
-      question: view.opened ?? nextQuestionToAsk(decision, situation),
+      question: question && withProjectNote(question, project),
       setView: (change) => update(situation, change),
       answer(asked, value, stay = false) {
-        const isOtherKind = asked.id === 'kind' && value !== situation.kind;
-        update(
-          { ...(isOtherKind ? withoutChoices : situation), [asked.id]: value },
-          { opened: stay ? asked : undefined, draft: undefined },
-        );
-        if (!stay && asked.id !== 'kind') focusQuestion(asked.id);
+        if (asked.id === 'kind') return chooseKind(String(value));
+        const { creating } = view;
+        update({ ...situation, [asked.id]: value }, { opened: stay ? asked : undefined, draft: undefined });
+        if (creating !== undefined) createFiles(creating);
+        else if (!stay) focusQuestion(asked.id);
       },
+      createFiles: () => createFiles(),
       chooseSide(partition) {
         const others = partition === decision.capChoice?.answer && !decision.capChoice?.open ? situation : withoutChoices;
         update({ ...others, ...(partition && { partition }) }, {});
       },
-      open(asked) {
-        update(situation, { opened: asked, draft: undefined });
-        focusQuestion(asked.id);
-      },
+      open: openQuestion,
       name: (text) => update(text.trim() === '' ? unnamed : { ...unnamed, name: text.slice(0, 100) }, {}),
       pick: (option) =>
         update(
@@ -129,6 +142,37 @@ export function startDesignPage(root: HTMLElement): void {
     );
   }
 
+  function chooseKind(kind: string): void {
+    const next = withKind(situation, kind);
+    const reset = isOtherKind(situation, kind) && { carried: Object.keys(next), origin: undefined, file: undefined };
+    update(next, { opened: undefined, draft: undefined, ...reset });
+  }
+
+  function openQuestion(opened: Question, creating?: string): void {
+    update(situation, { opened, draft: undefined, creating });
+    focusQuestion(opened.id);
+  }
+
+  /** `clickedFor` is the design that was shown at the click. If an answer has changed it since, the user must see the new one first. */
+  function createFiles(clickedFor?: string): void {
+    const decision = decide(situation, fromProject);
+    const design = selectedOptionOf(decision)?.sentence;
+    const [risky] = riskyQuestionsOf(decision);
+    if (clickedFor !== undefined && clickedFor !== design) root.querySelector<HTMLElement>('h1')?.focus();
+    else if (risky) openQuestion(risky, design);
+    else {
+      update(situation, { isAtCreate: true });
+      void focusCreateButton();
+      line.say({ type: 'create-files', answers: decision.situation });
+    }
+  }
+
+  async function focusCreateButton(): Promise<void> {
+    const button = root.querySelector<VscodeButton>('#create');
+    await button?.updateComplete;
+    button?.focus();
+  }
+
   /** Focuses the open question, in its field if it has one, or the answer just given if no question is left. */
   function focusQuestion(answered: string): void {
     const field = root.querySelector<VscodeTextfield>('.question vscode-textfield');
@@ -137,10 +181,14 @@ export function startDesignPage(root: HTMLElement): void {
       field.focus();
       field.wrappedElement.select();
     });
-    (root.querySelector<HTMLElement>('.question legend') ?? root.querySelector<HTMLElement>(`#answer-${answered}`))?.focus();
+    const targets = ['.question legend', `.chips > #answer-${answered}`, '.more summary'];
+    targets.flatMap((selector) => root.querySelector<HTMLElement>(selector) ?? [])[0]?.focus();
   }
 
+  // The first click of a double click changes the page, so the second would hit something that the user has not seen.
+  root.addEventListener('click', ignoreRepeatedClick, { capture: true });
   show();
+  if (kept.isAtCreate === true) void focusCreateButton();
   line.say({ type: 'ready' });
   if (otherClasses.length > 0) update(situation, {});
   for (const answers of otherClasses) line.say({ type: 'open', answers });
@@ -165,6 +213,12 @@ function mainView(page: Page, project: SerializedProjectFacts, trials: readonly 
     </div>
     <div class="provisos">${assumptionsView(page)} ${limit}</div>
     ${actions} ${body}`;
+}
+
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (event.detail < 2) return;
+  event.preventDefault();
+  event.stopPropagation();
 }
 
 function textOrNothing(value: unknown): string | undefined {

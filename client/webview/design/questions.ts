@@ -1,11 +1,11 @@
 /** The open question, with its answers. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { answerText, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
+import { parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { AnswerValue, Question } from '../../../design/decide/types';
 import { textField } from '../fields';
 import { prose } from '../prose';
-import { assumptionFor } from './answers';
+import { assumptionFor, assumptionText } from './answers';
 import type { Page } from './model';
 
 export function openQuestionView(page: Page): unknown {
@@ -17,11 +17,13 @@ export function openQuestionView(page: Page): unknown {
   const card = html`<fieldset class="card question">
     <legend tabindex="-1">${question.text}</legend>
     <p class="note">${question.help}</p>
+    ${question.note ? html`<p>${prose(question.note)}</p>` : nothing}
+    ${page.view.creating === undefined ? nothing : html`<p class="callout caution" role="status">Answer this before you create the files: a wrong assumption can put data at risk.</p>`}
     <div class="controls">
       ${answerControls(page, question, decision.situation[question.id])}
       <p>
         <button type="button" class="link" @click=${() => page.answer(question, unknownAnswer)}>I do not know</button>
-        ${assumption === undefined ? nothing : html`<span class="note">Assumed: ${answerText(question, assumption)}.</span>`}
+        ${assumption === undefined ? nothing : html`<span class="note">${assumptionText(page, question)}.</span>`}
         ${otherwise ? html`<span class="note">${prose(otherwise)}</span>` : nothing}
       </p>
     </div>

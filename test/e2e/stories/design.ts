@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../../design/decide/situation';
 import { storedAnswers } from '../../support/stored-answers';
-import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, createFiles, designPage, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const step = story('design', {
@@ -19,6 +19,11 @@ const step = story('design', {
 });
 
 const tab = (hasText: string) => workbench.page.locator('.tab', { hasText });
+
+async function answerDisks(name: string): Promise<void> {
+  await designPage().getByRole('button', { name: 'Do nodes keep their names' }).click();
+  await designPage().getByRole('group', { name: 'Do nodes keep their names' }).getByRole('button', { name, exact: true }).click();
+}
 
 step('search words find the wizard in the palette and a use case in its picker, which opens the design page', async () => {
   // Wait for a diagnostic: the palette lists the commands only once the extension has loaded.
@@ -55,14 +60,19 @@ step('the tab has the name of the design, and the page opens the partition simul
   await workbench.run('View: Close Editor');
 });
 
-step('the files are previewed before anything is changed', async () => {
+step('the files are previewed before anything is changed, and Discard returns the focus', async () => {
   const mixFile = readFileSync(path.join(folder, 'mix.exs'), 'utf8');
-  await designPage().getByRole('button', { name: 'Create the files' }).click();
+  await createFiles('Do nodes keep their names');
   await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
   assert.equal(readFileSync(path.join(folder, 'mix.exs'), 'utf8'), mixFile);
   await workbench.picture('design-created');
   await previewButton('Discard').click();
   await tab('Proposed Changes').waitFor({ state: 'hidden' });
+  await designPage().locator('#create:focus').waitFor();
+  await workbench.page.keyboard.press('Enter');
+  await previewButton('Discard').waitFor();
+  await workbench.run('Netsplit: Discard Proposed Changes');
+  await designPage().locator('#create:focus').waitFor();
 });
 
 step('a decision is saved to project-learnings.md', async () => {
@@ -76,7 +86,19 @@ step('a decision is saved to project-learnings.md', async () => {
     kind: 'inventory',
     name: 'seat reservations',
     runs: ['none'],
+    disks: 'unknown',
   });
+});
+
+step('other answers replace a saved decision only after asking', async () => {
+  await answerDisks('Yes');
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
+  await workbench.pick('project-learnings.md');
+  const dialog = workbench.page.getByRole('dialog').filter({ hasText: 'when you deploy? Not known → Yes' });
+  await dialog.waitFor();
+  await workbench.picture('design-replace');
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await waitForFileText('project-learnings.md', '"disks":"unknown"');
 });
 
 step('an option other than the recommended one can be saved', async () => {
@@ -98,6 +120,40 @@ step('a saved decision is opened again, with the option that was picked', async 
   await designPage().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
   await designPage().getByText('Not the recommended option.').waitFor();
   await designPage().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
+});
+
+step('the page that was opened from a decision replaces it without asking', async () => {
+  await answerDisks('No');
+  await designPage().getByRole('button', { name: 'Save the decision' }).click();
+  await workbench.pick('project-learnings.md');
+  await waitForFileText('project-learnings.md', '"disks":false');
+  await workbench.run('View: Close All Editors');
+});
+
+step('after an offline cart, a counter on the same page gets what a new page gives', async () => {
+  const page = designPage();
+  async function openWithPostgres(kind: string): Promise<void> {
+    await workbench.run('Netsplit: CAP Design Wizard');
+    await workbench.page.getByPlaceholder('For example: inventory').fill(kind);
+    await workbench.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: kind }).waitFor();
+    await workbench.page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'What do you already run? No database' }).click();
+    await page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
+    await page.getByRole('button', { name: 'Done' }).click();
+  }
+  await workbench.run('Notifications: Clear All Notifications');
+  await openWithPostgres('Shopping cart');
+  await page.getByRole('group', { name: 'while disconnected' }).getByRole('button', { name: 'Yes' }).dblclick();
+  await page.getByRole('textbox', { name: 'What do you call it?' }).fill('baskets');
+  await page.getByRole('heading', { level: 1, name: /baskets.*DeltaCrdt/ }).waitFor();
+  await page.getByRole('combobox').fill('counter');
+  await workbench.page.keyboard.press('Enter');
+  await page.getByRole('heading', { level: 1, name: 'flush the changes to the database' }).waitFor();
+  await workbench.picture('design-counter-after-cart');
+  const [kind, seen] = [await page.getByRole('combobox').inputValue(), await page.locator('main').innerText()];
+  await workbench.run('View: Close All Editors');
+  await openWithPostgres(kind);
+  assert.equal(await page.locator('main').innerText(), seen);
   await workbench.run('View: Close All Editors');
 });
 

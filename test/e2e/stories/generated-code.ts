@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { chooseKind, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, createFiles, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const editedFiles = ['mix.exs', 'lib/inventory/application.ex'];
@@ -31,14 +31,10 @@ async function chooseRaft(): Promise<void> {
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 }
 
-async function createFiles(): Promise<void> {
-  await design().getByRole('button', { name: 'Create the files' }).click();
-}
-
 step('nothing is applied if a file changed after the preview opened', async () => {
   await chooseRaft();
   const before = texts();
-  await createFiles();
+  await createFiles('Can the nodes connect');
   await workbench.previewTab.waitFor();
   await workbench.open('mix.exs');
   await workbench.line('defmodule Inventory.MixProject').click();
@@ -84,6 +80,22 @@ step('Show Next Steps opens a page, and the saved decision describes the project
   );
 });
 
+step('for other answers, the files that differ are named, shown as a diff, and kept', async () => {
+  const drill = 'test/netsplit/inventory.drill.exs';
+  const before = await waitForFileText(drill, 'drill ');
+  await workbench.run('Notifications: Clear All Notifications');
+  await design().getByRole('button', { name: 'How many nodes will there be?' }).click();
+  await design().getByRole('textbox', { name: 'How many nodes will there be?' }).fill('3');
+  await workbench.page.keyboard.press('Enter');
+  await createFiles();
+  await message(`${drill} differs from the code for these answers`).filter({ hasText: 'ask for 3 members' }).waitFor();
+  await workbench.picture('generated-code-differs');
+  await message('differs').getByRole('button', { name: 'Show Diff' }).click();
+  await workbench.page.locator('.monaco-diff-editor .line-insert').first().waitFor();
+  await workbench.picture('generated-code-diff');
+  assert.equal(readFileSync(path.join(folder, drill), 'utf8'), before);
+});
+
 // Without a delay, the automatic save competes with that of *Apply*.
 const withAutoSave = story('auto-save', {
   settings: { 'files.autoSave': 'afterDelay', 'files.autoSaveDelay': 1 },
@@ -94,7 +106,7 @@ const withAutoSave = story('auto-save', {
 
 withAutoSave('Apply says that it has saved the files, and offers the local cluster', async () => {
   await chooseRaft();
-  await createFiles();
+  await createFiles('Can the nodes connect');
   await previewButton('Apply').click();
   await message('Saved ').or(message('could not save')).waitFor();
   assert.equal(await message('could not save').count(), 0);

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
 import { fetchStandIn } from '../../support/stand-ins';
-import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, createFiles, designPage, previewButton, waitForFileText } from '../design-window';
 import { dialog, labTimeout } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
@@ -35,7 +35,7 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('basket');
   await designPage().getByRole('radio', { name: 'CRDT with delta_crdt' }).click();
   assert.equal(await button('Test it on real nodes').count(), 0);
-  await button('Create the files').click();
+  await createFiles('Must it survive a deploy?', 'Can the nodes connect');
   const firstLine = await workbench.preview.locator('.hunk > *').first().boundingBox();
   const frame = await workbench.page.locator('iframe.webview').last().boundingBox();
   await workbench.picture('trial-preview');
