@@ -32,7 +32,7 @@ export class NodeGroup {
     private readonly members: readonly string[],
     /** One working copy for each node that will boot. */
     private readonly copies: readonly WorkingCopy[],
-    readonly fence: Fence | undefined,
+    readonly fence: Fence,
   ) {
     this.databaseLinks = new DatabaseLinks(run);
   }

@@ -5,19 +5,21 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getOrCreate } from '../core/text/collections';
 import { limits } from '../core/text/limits';
+import { joinWithAnd } from '../core/text/words';
 import type { Database, Snapshot } from './database/database';
 import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Isolation, isolateDatabases } from './database/isolation';
 import { planSeeds, type SeedPlan } from './database/migrations';
 import { LabError } from './error';
 import { NodeGroup } from './group';
+import type { BlockedAccess } from './history/fence';
 import { hasBootStalled } from './nodes/boot-stall';
 import type { Environment } from './nodes/child';
 import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
-import { bootGracePeriodMs, Fence } from './nodes/fence';
+import { bootGracePeriodMs, Fence, type FenceOptions } from './nodes/fence';
+import { parseHost } from './nodes/hosts';
 import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
-import { allowPeers, endPeers } from './nodes/peers';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
@@ -47,7 +49,13 @@ export interface LabOptions {
   readonly nodeNames?: readonly string[] | undefined;
   /** `--copy`: absolute paths that are copied to the nodes in full, however large. */
   readonly copies?: readonly string[] | undefined;
-  /** `--offline`: every node is behind the fence. */
+  /** `--allow-host`: what the application may reach through the default fence. */
+  readonly allowHosts?: readonly string[] | undefined;
+  /** `--ignore-host`: what stays blocked without changing a verdict. */
+  readonly ignoreHosts?: readonly string[] | undefined;
+  /** Receives each blocked connection that one of those two would settle, once for each host. */
+  readonly onBlocked?: ((access: BlockedAccess) => void) | undefined;
+  /** `--offline`: the nodes are also behind the strict fence. */
   readonly offline?: boolean | undefined;
   /** A git ref to run instead of the working tree. */
   readonly at?: string | undefined;
@@ -81,6 +89,10 @@ export interface MixTestOptions {
    * to run no tests.
    */
   readonly args: readonly string[] | (() => readonly string[] | undefined);
+  /** The fence around the VM. By default it gets its own, which notes what it blocks. A strict one is added after `beforeGuard`. */
+  readonly fence?: Fence | undefined;
+  /** The VM's `TMPDIR`, by default a new directory. */
+  readonly temporary?: string;
   /**
    * Runs after the code and the configuration are loaded. It must not connect to a database, since connections are not yet redirected to
    * the scratch databases.
@@ -102,7 +114,7 @@ export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26))
 export const nodeNameOf = (given: readonly string[], index: number, label = labelOf(index)): string =>
   given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
 
-const mixPaused = event<'loaded' | 'seeded' | 'tested'>('mix_paused');
+const mixPaused = event<'started' | 'loaded' | 'seeded' | 'tested'>('mix_paused');
 const setArguments = request<{ arguments: readonly string[]; seeds: readonly SeedPlan[] }, null>(
   'Mix.Tasks.Netsplit.Test',
   'put_arguments',
@@ -120,14 +132,17 @@ async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> 
   const root = findProjectRoot(options.cwd);
   checkNodeNames(options.nodeNames ?? []);
   const whole = (options.copies ?? []).map(resolveCopyPath);
+  const hosts = {
+    allowed: (options.allowHosts ?? []).map((value) => parseHost('--allow-host', value)),
+    ignored: (options.ignoreHosts ?? []).map((value) => parseHost('--ignore-host', value)),
+  };
   options.signal?.throwIfAborted();
-  const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}));
+  const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}), hosts, options.onBlocked);
   options.signal?.addEventListener('abort', () => run.abort(options.signal?.reason), { once: true, signal: run.signal });
-  const outside = options.offline
-    ? 'after its boot, a node opens no connection, starts no program and writes only in its copy'
-    : 'mail, HTTP calls and other stores are real';
   try {
-    run.progress(`This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${outside}.`);
+    run.progress(
+      `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${reachOf(options, mixEnv)}.`,
+    );
     if (use.notice) run.progress(use.notice);
     const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
     const project = options.at === undefined ? present : (await buildPrevious(run, present, options.at)).project;
@@ -139,8 +154,17 @@ async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> 
   } catch (error) {
     await run.stop(error);
     run.removeDirectory();
-    throw error;
+    throw run.explain(error);
   }
+}
+
+function reachOf({ offline, allowHosts = [] }: LabOptions, mixEnv: string): string {
+  const except = allowHosts.length > 0 ? ` except ${joinWithAnd(allowHosts)}` : '';
+  const reach =
+    mixEnv === 'test'
+      ? `it reaches this machine's services, but no other machine${except}`
+      : `it reaches no other service or machine${except}`;
+  return offline ? `${reach}; after its boot, a node opens no connection and starts no program` : reach;
 }
 
 function resolveCopyPath(file: string): string {
@@ -164,8 +188,8 @@ export class Lab {
    * then.
    */
   readonly isolated: Promise<void>;
-  /** The fence around the nodes that `boot` starts. `undefined` unless the lab is offline. */
-  readonly fence: Fence | undefined;
+  /** The fence around the nodes that `boot` starts. */
+  readonly fence: Fence;
   #isolation: Isolation | undefined;
   #booted = 0;
   readonly #twins: Lab[] = [];
@@ -174,8 +198,6 @@ export class Lab {
   readonly #workingCopies: WorkingCopy[] = [];
   /** Resolves when all pending file copies for nodes have finished. */
   #copying: Promise<unknown> = Promise.resolve();
-  /** Resolves when the peer nodes of the latest `mix test` are gone. */
-  #peersEnded: Promise<void> | undefined;
 
   constructor(
     private readonly run: Run,
@@ -184,7 +206,7 @@ export class Lab {
     private readonly nodeNames: readonly string[],
     readonly isOffline: boolean,
   ) {
-    this.fence = isOffline ? new Fence() : undefined;
+    this.fence = new Fence(run, { strict: isOffline ? {} : undefined });
     this.isolated = newDatabases(project).then(
       (isolation) => void (this.#isolation = isolation),
       (error) => Promise.reject(diskError(error)),
@@ -220,6 +242,16 @@ export class Lab {
   /** Prints a note, once, and adds it to `notices`. */
   notice(text: string): void {
     this.run.notice(text);
+  }
+
+  /** Creates a fence for `mixTest` or `openGroup`. */
+  newFence(options?: FenceOptions): Fence {
+    return new Fence(this.run, options);
+  }
+
+  /** Adds the blocked connections to an error that they may have caused. */
+  explain(error: unknown): unknown {
+    return this.run.explain(error);
   }
 
   /** Aborted when the lab is interrupted or closed, or has refused a database connection outside `mix test`. */
@@ -282,7 +314,13 @@ export class Lab {
    * Files for the `members` and for `later` extra nodes are copied up front, before the group's relay starts.
    * With `previous`, nodes of both versions can boot, and the databases start with the old version's schema.
    */
-  async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: PreviousVersion, fence?: Fence): Promise<NodeGroup> {
+  async openGroup(
+    poolLimit: number,
+    members: readonly string[],
+    later = 0,
+    previous?: PreviousVersion,
+    fence = this.newFence({ hasOwnFiles: true }),
+  ): Promise<NodeGroup> {
     const copies = await this.#copies(members.length + later, previous?.project);
     const copyOf = async ({ template, guard }: Isolation, former?: DatabaseCopy): Promise<DatabaseCopy> =>
       template?.copy(poolLimit, former) ?? {
@@ -346,26 +384,6 @@ export class Lab {
     await node.connect();
   }
 
-  /** Puts the VM of `mix test` behind the fence, if the lab is offline. */
-  async encloseTests(vm: Vm, temporary: string): Promise<void> {
-    await this.fence?.enclose(this.run, this.project, 'a', vm, { home: temporary, temporary, tree: this.project.layout.mirror });
-  }
-
-  /**
-   * Like `encloseTests`, but the tests may reach their own ports and start fenced peer nodes. Each run of the suite has a boot of its own, so
-   * it gets its own fence, which the caller closes. That fence reports to `this.fence.onMet`.
-   */
-  async encloseSuite(vm: Vm): Promise<Fence | undefined> {
-    if (!this.fence) return undefined;
-    const fence = new Fence();
-    fence.onMet = (...access) => this.fence?.onMet(...access);
-    const [home, directory, temporary] = [this.temporaryDirectory(), this.temporaryDirectory(), this.temporaryDirectory()];
-    this.#peersEnded = vm.exited.then(() => endPeers(directory));
-    await vm.call(allowPeers, { directory, temporary });
-    await fence.enclose(this.run, this.project, 'a', vm, { home, temporary, tree: this.project.layout.mirror });
-    return fence;
-  }
-
   /** Makes exactly these nodes one cluster, and disconnects the lab's other nodes. */
   async connect(nodes: readonly LabNode[]): Promise<void> {
     await this.#introduce(nodes, nodes.length);
@@ -399,10 +417,10 @@ export class Lab {
     await this.closeFence();
   }
 
-  /** Closes the fence, after a grace period for clients that connect late. Call it after the application's first start. */
+  /** Closes the fence: a strict one after a grace period for clients that connect late. Call it after the application's first start. */
   async closeFence(): Promise<void> {
-    if (!this.fence || this.fence.isClosed) return;
-    await delay(bootGracePeriodMs);
+    if (this.fence.isClosed) return;
+    if (this.fence.isStrict) await delay(bootGracePeriodMs);
     await this.fence.close();
   }
 
@@ -424,6 +442,8 @@ export class Lab {
 
   async #mixTest({
     args,
+    fence = this.newFence(),
+    temporary = this.temporaryDirectory(),
     beforeGuard,
     beforeStart,
     afterHelper,
@@ -438,6 +458,7 @@ export class Lab {
       const applications = project.applications.map(({ name }) => name);
       await vm.call(isolateNodeRequest, { applications, root: project.compiledIn, cache: project.cache });
       await beforeGuard?.(vm);
+      await fence.restrict(vm);
       await this.isolated;
       await this.isolation.guard(vm, 'mix test');
       await beforeStart?.(vm);
@@ -445,10 +466,16 @@ export class Lab {
       const chosen = typeof args === 'function' ? args() : args;
       await (chosen ? vm.call(setArguments, { arguments: chosen, seeds: planSeeds(project.aliases) }) : vm.stop());
     };
+    const stages = {
+      started: () => fence.enclose(project, 'a', vm, { temporary, tree: project.layout.mirror }),
+      loaded: prepare,
+      seeded: () => afterHelper?.(),
+      tested: () => afterTests?.(vm),
+    };
     const status = await new Promise<number | null>((resolve, reject) => {
       vm.on(mixPaused, async (stage) => {
         try {
-          await (stage === 'loaded' ? prepare() : stage === 'seeded' ? afterHelper?.() : afterTests?.(vm));
+          await stages[stage]();
           // The VM may exit before it replies.
           vm.call(resume, {}).catch(() => {});
         } catch (error) {
@@ -456,7 +483,7 @@ export class Lab {
         }
       });
       void vm.exited.then(resolve);
-    }).finally(() => vm.stop().then(() => this.#peersEnded));
+    }).finally(() => vm.stop());
     run.signal.throwIfAborted();
     // Sync the nodes' files with the mirror: a call that is replayed from a test may read a file that the test wrote.
     const updates = this.#workingCopies.map((copy) => copy.update(run, project));
@@ -468,9 +495,7 @@ export class Lab {
   /** Halts the nodes, drops the scratch databases and removes the temporary directory. */
   async close(): Promise<void> {
     await this.run.stop(new LabError('the lab is closed.'));
-    await Promise.allSettled(
-      [this, ...this.#twins].flatMap((lab) => [lab.isolated, lab.#copying, lab.#peersEnded, ...lab.#previous.values()]),
-    );
+    await Promise.allSettled([this, ...this.#twins].flatMap((lab) => [lab.isolated, lab.#copying, ...lab.#previous.values()]));
     this.run.removeDirectory();
   }
 }

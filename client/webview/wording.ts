@@ -13,6 +13,8 @@ interface FlagEquivalent {
 }
 
 const sharedFlagEquivalents: Readonly<Record<string, FlagEquivalent>> = {
+  'allow-host': { setting: 'lab.allowHosts' },
+  'ignore-host': { setting: 'lab.ignoreHosts' },
   'database-host': { setting: 'lab.databaseHosts' },
   'node-name': { setting: 'lab.nodeNames' },
   copy: { setting: 'lab.copy' },

@@ -20,7 +20,8 @@ export function configurationOf(
 
 /** Returns the command, in backticks, that runs each generated drill. */
 export function generatedTests({ files }: GeneratedCode): readonly { readonly command: string; readonly what: string }[] {
-  return files.filter(({ path }) => path.endsWith('.drill.exs')).map(({ path, what }) => ({ command: `\`netsplit drill ${path}\``, what }));
+  const drills = files.filter(({ path }) => path.endsWith('.drill.exs'));
+  return drills.map(({ path, what }) => ({ command: `\`netsplit drill ${path}${/ --allow-host [^`]+/.exec(what) ?? ''}\``, what }));
 }
 
 /** Functions that a supervisor calls, and not the application. */

@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { LabError } from '../error';
 import { missingVariableAdvice } from '../nodes/explain';
+import { Fence } from '../nodes/fence';
 import { prepareVm } from '../nodes/node';
 import type { Project } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
@@ -93,8 +94,9 @@ export async function isolateDatabases(
   const hasEcto = libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')));
   if (!hasEcto && !project.applications.some(({ ebin }) => mayDefineRepo(ebin))) return { database: undefined, guard };
 
-  const { command, loadInto } = await prepareVm(run, project, 'database', []);
+  const { copy: files, command, loadInto } = await prepareVm(run, project, 'database', []);
   const keeper = run.startVm('the process that manages the scratch database', command);
+  await new Fence(run).enclose(project, 'database', keeper, files);
   await loadInto(keeper);
   const applications = libraries.map((ebin) => path.basename(path.dirname(ebin)));
   const groups = planDatabases(await keeper.call(describeRepos, { applications }), allowedHosts);
@@ -147,6 +149,7 @@ async function migrateCopy(
   const { copy, command, loadInto } = await prepareVm(run, project, 'database', []);
   const vm = run.startVm('the process that runs the new migrations', command);
   try {
+    await new Fence(run).enclose(project, 'database', vm, copy);
     await loadInto(vm);
     await createConnectionGuard(run, routes)(vm, 'node');
     for (const repo of groups.flat().filter(({ readOnly }) => !readOnly))

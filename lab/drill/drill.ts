@@ -75,6 +75,8 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
     options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
     await options.onReady?.(canOverlap(traits));
     return { root, specs, histories: await runDrills(lab, drills, options, traits) };
+  } catch (error) {
+    throw lab.explain(error);
   } finally {
     await lab.close();
   }

@@ -1,4 +1,5 @@
 /** The record of a drill's actions and observations: plain data, and the input of the oracles, the reports and the picture. */
+import type { BlockedAccess } from './fence';
 import type { Link } from './links';
 import type { Place } from './place';
 import type { ResultClass } from './result';
@@ -220,7 +221,7 @@ export type DrillEvent = { readonly at: number } & (
     }
   | { readonly type: 'report'; readonly node: Label; readonly report: NodeReport }
   /** The fence blocked an access, such as `run git`. `blocksCalls` means that it may have come from a user-written call. */
-  | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
+  | ({ readonly type: 'fence'; readonly node: Label; readonly blocksCalls: boolean } & BlockedAccess)
   /**
    * The `setup` event marks the end of the setup and the initial calls. The later `expected` event holds the first node's result of
    * `observe` after the wait to settle. A drill with `write` or `change` calls has no `expected` event.

@@ -71,11 +71,6 @@ function processStartToken(pid: number): string | undefined {
   });
 }
 
-/** On Linux, a zombie counts as exited: a container may have no process that reaps it. */
-export function hasExited(pid: number): boolean {
-  return processStartToken(pid) === 'exited' || isPidFree(pid);
-}
-
 function isLockHeld(holder: string, sinceMs: number): boolean {
   const [host, pid, start] = holder.split('-');
   // Treat a lock from another machine or container as stale: it cannot be checked, and a restored CI cache may contain one.

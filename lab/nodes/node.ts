@@ -146,10 +146,11 @@ export class LabNode {
     label: string,
     name: string,
     { copy, command, loadInto }: PreparedVm,
-    fence?: Fence,
+    fence: Fence,
   ): Promise<LabNode> {
     const vm = run.startVm(`node ${label}`, command);
-    await fence?.enclose(run, project, label, vm, copy);
+    await fence.enclose(project, label, vm, copy);
+    await fence.restrict(vm);
     await loadInto(vm);
     return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }

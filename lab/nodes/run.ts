@@ -3,8 +3,12 @@ import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { tryOrUndefined } from '../../core/text/attempt';
+import { getOrCreate } from '../../core/text/collections';
+import { LabError } from '../error';
+import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
+import type { Hosts } from './hosts';
 import { Vm } from './vm';
 
 /**
@@ -18,6 +22,8 @@ export class Run {
   readonly notices: string[] = [];
   #shortDirectory: string | undefined;
   #temporaries = 0;
+  readonly #shared = new Map<string, string>();
+  readonly #blocked: BlockedAccess[] = [];
   readonly #abort = new AbortController();
   readonly #stops = new Set<() => Promise<unknown>>();
   readonly #releases: (() => void)[] = [];
@@ -29,6 +35,8 @@ export class Run {
     /** The lab's part of the user's cache directory. */
     readonly cache: string,
     readonly progress: (message: string) => void,
+    readonly hosts: Hosts = { allowed: [], ignored: [] },
+    private readonly onBlocked?: (access: BlockedAccess) => void,
   ) {
     this.directory = createRunDirectory(env.TMPDIR || tmpdir());
   }
@@ -38,6 +46,30 @@ export class Run {
     if (this.notices.includes(text)) return;
     this.notices.push(text);
     this.progress(text);
+  }
+
+  /** Records a connection that the default fence blocked, once for each host. */
+  noteBlocked(access: BlockedAccess): void {
+    if (this.#blocked.some(({ host }) => host === access.host)) return;
+    this.#blocked.push(access);
+    this.onBlocked?.(access);
+  }
+
+  /** Puts the blocked connections in front of an error's message, since they may have caused it. */
+  explain(error: unknown): unknown {
+    if (error instanceof LabError && this.#blocked.length > 0 && !error.message.includes('--allow-host'))
+      error.message = `${blockedAccessAdvice(this.#blocked)} That may be why ${error.message}`;
+    return error;
+  }
+
+  /** The directories that hold all of the run's files. */
+  get directories(): readonly string[] {
+    return [this.directory, ...(this.#shortDirectory ? [this.#shortDirectory] : [])];
+  }
+
+  /** Like `temporaryDirectory`, but the same one for each call with this name. */
+  sharedDirectory(name: string): string {
+    return getOrCreate(this.#shared, name, () => this.temporaryDirectory());
   }
 
   /** Creates a `TMPDIR` for a node. If the path would be too long for a Unix socket, tries a directory under `/tmp` instead. */

@@ -1,16 +1,16 @@
 /** Finds out whether the lab's instrumentation makes `mix test` fail, by running the tests without it. */
-import { countWithNoun } from '../../core/text/words';
+import { capitalize, countWithNoun } from '../../core/text/words';
 import { planSeeds } from '../database/migrations';
+import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import type { Lab } from '../lab';
 import { Rejection } from './proof/rejection';
 import { runSuite } from './proof/suite';
-import { encloseSuite, fenceArguments } from './test-fence';
 
 export interface ControlRun {
   /** How many tests failed: infinite if the suite stopped before its end. */
   readonly failures: number;
-  /** What the fence of `--offline` blocked. */
-  readonly blocked: readonly string[];
+  /** What the fence blocked. */
+  readonly blocked: readonly BlockedAccess[];
   /** The steps of the `test` alias that did not run. */
   readonly omitted: readonly string[];
 }
@@ -19,16 +19,14 @@ export interface ControlRun {
 export async function runControl(lab: Lab, files: readonly string[], progress?: (message: string) => void): Promise<ControlRun> {
   progress?.('mix test failed in the lab. Running it again without instrumentation');
   await lab.database?.restore(lab.database.initial);
-  const { fence } = lab;
-  const [blocked, onMet] = [new Set<string>(), fence?.onMet];
-  if (fence) fence.onMet = (_node, target, isBoot) => isBoot || blocked.add(target);
-  const args = [...fenceArguments, ...files];
-  const failures = await runSuite(lab, { args, deadline: Number.POSITIVE_INFINITY, beforeGuard: (vm) => encloseSuite(lab, vm) }).then(
+  const fence = lab.newFence();
+  const blocked: BlockedAccess[] = [];
+  fence.onMet = (_node, access) => blocked.push(access);
+  const failures = await runSuite(lab, { args: files, deadline: Number.POSITIVE_INFINITY, fence }).then(
     (results) => results.filter(({ passed }) => !passed).length,
     (error) => (error instanceof Rejection ? Number.POSITIVE_INFINITY : Promise.reject(error)),
   );
-  if (fence && onMet) fence.onMet = onMet;
-  return { failures, blocked: [...blocked], omitted: planSeeds(lab.project.aliases).flatMap(({ omitted }) => omitted) };
+  return { failures, blocked, omitted: planSeeds(lab.project.aliases).flatMap(({ omitted }) => omitted) };
 }
 
 /** Says who is at fault for `failures`, and what to do. `differences` is what the failed run did and the control did not. */
@@ -38,7 +36,7 @@ export function explainFailures(failures: number, control: ControlRun, differenc
     return `The lab ${differences}. Without that, ${result}, so the lab is the likely cause. Name other test files, and report this as a bug in Netsplit.`;
   }
   const again = `The lab ${differences}, but the tests also fail without that.`;
-  if (control.blocked.length > 0) return `${again} --offline blocked ${control.blocked.join(', ')}. Name tests that do not need that.`;
+  if (control.blocked.length > 0) return `${again} ${capitalize(blockedAccessAdvice(control.blocked))}`;
   const remaining = 'They ran in a copy of the project, with --seed 0, and each Repo had a new scratch database.';
   if (control.omitted.length === 0) return `${again} ${remaining} Fix them so that \`mix test --seed 0\` passes on a new database.`;
   return `${again} ${remaining} The lab left out these steps of the \`test\` alias: ${control.omitted.join(', ')}. If the tests need one, do its work in test/test_helper.exs.`;

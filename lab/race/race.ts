@@ -186,13 +186,15 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     if (!examined.stopped) await options.afterwards?.({ lanes, results, sightings });
     const targets = await options.toFix?.(report);
     return targets ? { ...report, ...(await fixRaces(targets, { lanes, results, sightings }, options)) } : report;
+  } catch (error) {
+    throw lab.explain(error);
   } finally {
     await lab.close();
   }
 }
 
 function fenceNotice({ runsTests }: Planner, { offline, toFix }: RaceOptions): string | undefined {
-  return offline && (runsTests || toFix) ? 'With --offline, only the races are fenced. Your tests run as under `mix test`.' : undefined;
+  return offline && (runsTests || toFix) ? '--offline restricts only the races. Your tests get the default fence.' : undefined;
 }
 
 function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {

@@ -1,7 +1,7 @@
 /** Examines the scenarios of a run within its time budget, and reports the progress. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
-import { blockedAccessText } from '../history/fence';
+import { type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
 import { interrupted, OutOfTime, type Stop, stopOf } from '../stop';
 import { CrashChecker } from './crashes';
 import { timeLeft } from './estimate';
@@ -50,21 +50,19 @@ export async function runScenarios(
     let examination: Examination | undefined;
     let crashes: CrashChecker | undefined;
     let runs = 0;
-    const met: string[] = [];
+    const met: BlockedAccess[] = [];
     const result = (status: Status, reason?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
       const summary = { ...found, failures: found.failures.map((failure) => downgradeIfUnlikely(failure, scenario)) };
-      // If `--offline` blocked an outside access, the scenario is inconclusive. Discard its failures, since the blocking may have caused
-      // them.
+      // If the fence blocked an access, the scenario is inconclusive. Discard its failures, since the blocking may have caused them.
       if (met.length > 0 && status !== 'not-run') {
-        const why = `${blockedAccessText(met)}. Stub that in this Mix environment, or run without --offline.`;
         return {
           scenario,
           ...summary,
           failures: [],
           status: 'inconclusive',
-          reason: why,
+          reason: blockedAccessAdvice(met),
           durationMs: Math.round(performance.now() - began),
         };
       }
@@ -89,7 +87,7 @@ export async function runScenarios(
     if (scenario.crashes && !mayCrash) return result('skipped', 'crashes are turned off.');
     const undecided = scenario.optional ? 'skipped' : 'inconclusive';
     try {
-      await runner.watchFence((target) => met.push(target));
+      await runner.watchFence((access) => met.push(access));
       const loaded = await stage(scenario, limits);
       if (scenario.crashes) crashes = new CrashChecker(scenario, limits, beforeRun);
       if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { truncateLine } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
+import type { BlockedAccess } from '../history/fence';
 import type { Answer, Frame, History, LeakedLock, NodeCount, Rows, Run, Side, Step } from '../history/race';
 import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
@@ -141,12 +142,19 @@ export class Runner {
   /** The database snapshot taken after the first startup, including rows that the application wrote while starting. */
   #started: Snapshot | undefined;
   #hasMetFence = false;
+  #onMet = (access: BlockedAccess): void => this.lab.fence.note(access);
   readonly #paths = new Map<string, string>();
 
   private constructor(
     readonly lab: Lab,
     readonly nodes: readonly [LabNode, ...LabNode[]],
-  ) {}
+  ) {
+    lab.fence.onMet = (_node, access) => {
+      if (access.isBoot && !access.host) return;
+      this.#hasMetFence = true;
+      this.#onMet(access);
+    };
+  }
 
   /** Boots two nodes, or one for SQLite. */
   static async boot(lab: Lab): Promise<Runner> {
@@ -200,19 +208,15 @@ export class Runner {
   }
 
   /**
-   * Calls `onMet` for each outside access that `--offline` blocks from now on, except during startup. If an access was blocked in the
-   * previous scenario, first stops the application, which may still be retrying or crashing.
+   * Calls `onMet` for each connection that the fence blocked at a boot, and for each access that it blocks from now on. What only a strict
+   * fence blocks at a boot does not count. If an access was blocked in the previous scenario, first stops the application, which may still
+   * be retrying or crashing.
    */
-  async watchFence(onMet: (target: string) => void): Promise<void> {
-    const { fence } = this.lab;
-    if (!fence) return;
+  async watchFence(onMet: (access: BlockedAccess) => void): Promise<void> {
     if (this.#hasMetFence) await this.stop();
     this.#hasMetFence = false;
-    fence.onMet = (_node, target, isBoot) => {
-      if (isBoot) return;
-      this.#hasMetFence = true;
-      onMet(target);
-    };
+    this.#onMet = onMet;
+    this.lab.fence.blockedAtBoot.forEach(onMet);
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {

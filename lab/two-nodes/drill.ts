@@ -58,6 +58,8 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
         ...(stopped && { stopped }),
       }),
     };
+  } catch (error) {
+    throw lab.explain(error);
   } finally {
     await lab.close();
   }

@@ -1,7 +1,7 @@
 /** Drives one `mix test` process: runs the tests on its VM alone, then runs trials with a second node. */
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
-import { blockedAccessText } from '../history/fence';
+import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import type { Placement, Store, Test, TestRun, Trial } from '../history/steps';
 import type { Lab } from '../lab';
 import { startError } from '../nodes/explain';
@@ -15,10 +15,7 @@ import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { TestDrillOptions } from './result';
 import { StoreSurvey } from './survey';
 
-const install = request<{ directory: string; temporary: string }, { hasWeb: boolean; unfollowed: readonly string[] }>(
-  'Netsplit.Steps',
-  'install',
-);
+const install = request<{ directory: string }, { hasWeb: boolean; unfollowed: readonly string[] }>('Netsplit.Steps', 'install');
 const serve = request<{ home: string; temporary: string }, null>('Netsplit.Steps', 'serve');
 const startDistribution = request<{ name: string; cookie: string }, number>('Netsplit.Steps', 'distribute');
 const adoptSecondNode = request<{ name: string }, null>('Netsplit.Steps', 'adopt');
@@ -50,9 +47,12 @@ export interface Session {
 
 export async function runSession(lab: Lab, options: TestDrillOptions, plan: SessionPlan): Promise<Session | undefined> {
   const runs: TestRun[] = [];
-  const met: string[] = [];
-  const fenced = <Run extends TestRun>(run: Run): Run => (met.length > 0 ? { ...run, spoiled: blockedAccessText(met.splice(0)) } : run);
-  if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
+  const met: BlockedAccess[] = [];
+  const fenced = <Run extends TestRun>(run: Run): Run => {
+    const blocked = [...lab.fence.blockedAtBoot, ...met.splice(0)];
+    return blocked.length > 0 ? { ...run, spoiled: blockedAccessAdvice(blocked).replace(/\.$/, '') } : run;
+  };
+  lab.fence.onMet = (_node, access) => access.isBoot || met.push(access);
   const temporary = lab.temporaryDirectory();
   let files: readonly string[] | undefined;
   let found = { hasWeb: false, unfollowed: [] as readonly string[] };
@@ -89,11 +89,12 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   const testing = lab.mixTest({
     // Run one test at a time, so that each store access can be attributed to one step.
     args: () => files && ['--seed', '0', '--max-cases', '1', ...files],
+    fence: lab.fence,
+    temporary,
     beforeGuard: async (vm) => {
       files = await plan.choose(vm);
       if (!files) return;
       await plan.edit?.(vm);
-      await lab.encloseTests(vm, temporary);
       booting = lab.bootBesideTests().then(async (node) => {
         await plan.edit?.(node.vm);
         await node.call(serve, { home: lab.nameOf(0, 'a'), temporary });
@@ -110,7 +111,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
         await lab.closeFence();
         vm.call(resume, {}).catch(() => {});
       });
-      found = await vm.call(install, { directory: path.join(lab.directory, 'recording'), temporary });
+      found = await vm.call(install, { directory: path.join(lab.directory, 'recording') });
     },
     afterTests: (vm) => (surveying = survey(vm)),
   });

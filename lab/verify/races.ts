@@ -43,13 +43,13 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
  * explain any refusal.
  */
 async function serialHistoryOf(runner: Runner, scenario: Scenario, deadline: number): Promise<Check['inTurn']> {
-  const blocked: string[] = [];
-  await runner.watchFence((target) => blocked.push(target));
+  let isBlocked = false;
+  await runner.watchFence(() => (isBlocked = true));
   const beforeRun = () => {
     if (performance.now() > deadline) throw new OutOfTime();
   };
   const history = await runSerially(runner, scenario, 2, beforeRun, true).catch((error) =>
     error instanceof ScenarioError ? mask(error.message) : Promise.reject(error),
   );
-  return blocked.length > 0 ? undefined : history;
+  return isBlocked ? undefined : history;
 }

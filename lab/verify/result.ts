@@ -1,5 +1,7 @@
 /** Types for the results of both versions in `netsplit verify`, and for its verdict. */
+
 import type { DrillFailure } from '../drill/result';
+import type { BlockedAccess } from '../history/fence';
 import type { Place } from '../history/place';
 import type { History } from '../history/race';
 import type { ResultClass } from '../history/result';
@@ -83,8 +85,8 @@ export interface SuiteResult {
   readonly skipped?: readonly string[];
   /** The reason that `mix test` did not finish. */
   readonly error?: string;
-  /** The target of each access that the fence blocked, if there was any. A target that was blocked at the boot is listed once. */
-  readonly blocked?: readonly string[];
+  /** Each access that the fence blocked, if there was any. */
+  readonly blocked?: readonly BlockedAccess[];
   /** The ids of the failed tests that passed in a rerun. Undefined until the reruns have finished. */
   readonly flaky?: readonly string[];
   /** The ids of the tests that failed in a rerun in which the fence blocked nothing. */

@@ -1,19 +1,17 @@
 /** Compares the test suites of two versions. */
 import { countWithNoun } from '../../core/text/words';
-import { blockedAccessText } from '../history/fence';
+import { blockedAccessAdvice } from '../history/fence';
 import type { TestResult } from '../race/proof/suite';
 import type { SuiteResult, VerdictReason } from './result';
 
-const fenceAdvice =
-  'If the tests may do that, run without `--offline`. Otherwise stub that access, or exclude those tests in `test_helper.exs`.';
 const noTestsAdvice = '`--no-tests` verifies without the tests.';
 
 export function testChanges(before: SuiteResult | undefined, after: SuiteResult | undefined, ref: string): readonly VerdictReason[] {
   if (!before || !after) return [];
   const isNewlyBlocked = hasMoreBlocks(before, after);
-  const blocked = after.blocked && `During the tests ${blockedAccessText(after.blocked)}.`;
+  const blocked = after.blocked && `During the tests ${blockedAccessAdvice(after.blocked)}`;
   if (after.error && !isNewlyBlocked && before.results.some(({ passed }) => passed)) return [{ kind: 'worse', message: after.error }];
-  if (after.error) return [unknown(after.error, ...(blocked ? [blocked, fenceAdvice] : []), noTestsAdvice)];
+  if (after.error) return [unknown(after.error, ...(blocked ? [blocked] : []), noTestsAdvice)];
 
   const former = new Map(before.results.map(({ id, passed }) => [id, passed]));
   const flaky = after.results.filter(({ id }) => after.flaky?.includes(id));
@@ -24,7 +22,7 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
   const wasRerun = after.flaky !== undefined;
   const { gone, replaced } = missingTests(before, after);
   const reasons = [
-    ...reasonsForTests(fenced, 'unknown', 'fails under `--offline`.'),
+    ...reasonsForTests(fenced, 'unknown', 'fails behind the fence.'),
     ...reasonsForTests(failing(true), wasRerun ? 'worse' : 'unknown', `passed at ${ref}, and now fails.`),
     ...reasonsForTests(gone, 'worse', `passed at ${ref}, and is now deleted or skipped.`),
     ...reasonsForTests(failing(undefined), wasRerun && !before.error ? 'not-fixed' : 'unknown', `fails, and did not run at ${ref}.`),
@@ -33,7 +31,7 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
     ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.`).map((note): VerdictReason => ({ ...note, isAsBefore: true })),
   ];
   if (blocked && fenced.length > 0)
-    return [unknown(`\`--offline\` may have broken ${countWithNoun(fenced.length, 'test')}.`, blocked, fenceAdvice), ...reasons];
+    return [unknown(`the fence may have broken ${countWithNoun(fenced.length, 'test')}.`, blocked), ...reasons];
   if (failed.length > 0 && failing(false).length === after.results.length)
     return [unknown('every test fails in both versions, so none can show a regression.', noTestsAdvice), ...reasons];
   if (!blocked) return reasons;
@@ -46,8 +44,9 @@ const unknown = (...lines: readonly string[]): VerdictReason => ({ kind: 'unknow
 /** Ignores the numbers in targets, because tests make up ports and node names for each run. */
 function hasMoreBlocks(before: SuiteResult, after: SuiteResult): boolean {
   const shapeOf = (target: string) => target.replace(/\d+/g, '');
-  const count = ({ blocked = [] }: SuiteResult, target: string) => blocked.filter((each) => shapeOf(each) === shapeOf(target)).length;
-  return [...new Set(after.blocked)].some((target) => count(after, target) > count(before, target));
+  const count = ({ blocked = [] }: SuiteResult, target: string) =>
+    blocked.filter((each) => shapeOf(each.target) === shapeOf(target)).length;
+  return [...new Set(after.blocked?.map(({ target }) => target))].some((target) => count(after, target) > count(before, target));
 }
 
 /**

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { mask } from '../../core/text/mask';
+import type { BlockedAccess } from '../history/fence';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { entriesOf } from '../nodes/directories';
 import { appsPathOf } from '../nodes/project';
@@ -9,7 +10,6 @@ import { event } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { Rejection } from '../race/proof/rejection';
 import { runSuite } from '../race/proof/suite';
-import { encloseSuite, fenceArguments } from '../race/test-fence';
 import type { SuiteResult } from './result';
 
 const testSkipped = event<string>('test_skipped');
@@ -32,19 +32,17 @@ export async function runTests(
   onOpen: (lab: Lab) => void,
   selection: readonly string[] = [],
 ): Promise<SuiteResult> {
-  const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
+  const lab = await openLab({ ...options, offline: false, env: { ...options.env, MIX_ENV: 'test' } });
   try {
     onOpen(lab);
     if (!hasTests(lab.project.compiledIn)) return { results: [] };
     options.progress?.('Running `mix test`');
-    const met: string[] = [];
-    if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => (isBoot && met.includes(target)) || met.push(target);
+    const met: BlockedAccess[] = [];
+    const fence = lab.newFence();
+    fence.onMet = (_node, access) => met.push(access);
     const skipped: string[] = [];
-    const beforeGuard = (vm: Vm) => {
-      vm.on(testSkipped, (id) => skipped.push(id));
-      return encloseSuite(lab, vm);
-    };
-    const suite = await runSuite(lab, { args: [...fenceArguments, ...selection], deadline, beforeGuard }).then(
+    const beforeGuard = async (vm: Vm) => vm.on(testSkipped, (id) => skipped.push(id));
+    const suite = await runSuite(lab, { args: selection, deadline, fence, beforeGuard }).then(
       (results): SuiteResult => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );

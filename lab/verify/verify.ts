@@ -198,7 +198,8 @@ class Verification implements Comparison {
 
   /** Runs a phase on both versions. The working tree goes first, so that errors in its code or in a race or drill file surface early. */
   async #compare(phase: Phase): Promise<void> {
-    const { env, bundle, offline, nodeNames, databaseHosts, copies, shard, serial, readsCache, progress } = this.options;
+    const { env, bundle, offline, allowHosts, ignoreHosts, nodeNames, databaseHosts, copies, shard, serial, readsCache, progress } =
+      this.options;
     const { root, commit, ignored } = this.base;
     const inputs = [
       phase.name,
@@ -207,6 +208,8 @@ class Verification implements Comparison {
       commit,
       [bundle, ...ignored].map(contentKey),
       offline,
+      allowHosts,
+      ignoreHosts,
       nodeNames,
       databaseHosts,
       copies,

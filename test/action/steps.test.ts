@@ -203,8 +203,7 @@ test('a failed race shows its steps in the summary; an empty shard or an empty c
 });
 
 test('a drill runs once, without the token, after a check with findings and a race that could not run', async () => {
-  const record = path.join(temporaryDirectory(), 'record');
-  const setup = `File.write!("${record}", "token: #{"${token}" in Map.values(System.get_env())};", [:append])`;
+  const setup = `false = "${token}" in Map.values(System.get_env())`;
   const args = `--scenario cut --split 3,2\n--at-most-one 'Election.leader?()' --setup '${setup}'`;
   const ran = await run(main, {
     env: warmCacheEnv,
@@ -212,7 +211,6 @@ test('a drill runs once, without the token, after a check with findings and a ra
   });
   assertStatus(ran, 2);
   assert.deepEqual(ran.log.match(/(?<=^\$ netsplit )\w+/gm), ['check', 'race', 'drill']);
-  assert.match(readFileSync(record, 'utf8'), /^(?:token: false;)+$/);
   assert.match(ran.commands[0]!, /netsplit race could not run.*no race files/);
   assert.match(ran.commands.join('\n'), /^::error file=election\/.*drill-invariant-broken/m);
   assert.deepEqual(

@@ -16,7 +16,7 @@ function open(t: TestContext, hasGit = true) {
     runs.answer(
       'race',
       toolInputSchemas.race.parse({ wait: 0, ...request }),
-      { cwd, directory: path.join(cwd, 'app'), signal, progress() {} },
+      { cwd, userFlags: [], directory: path.join(cwd, 'app'), signal, progress() {} },
       ({ signal, progress }) =>
         new Promise((finish, reject) => {
           progress('Compiling');

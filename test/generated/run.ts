@@ -12,7 +12,7 @@ import { quickCompiling } from '../support/quick-compiling';
 import type { Case } from './cases';
 import { checkClaims, type DrillReport } from './claims';
 import { applyEdit, createProject } from './project';
-import { startServers } from './servers';
+import { startServers, storeFlags } from './servers';
 
 /** A test or a drill. `place` is `FILE:LINE`. */
 interface Check {
@@ -45,7 +45,7 @@ export async function runCase(t: TestContext, one: Case, libraries: NodeJS.Proce
 
   async function runDrills(some: readonly Check[], expected: RegExp): Promise<readonly DrillReport[]> {
     const report = path.join(temporaryDirectory(), 'report.json');
-    const args = ['--no-progress', '--output-file', `json:${report}`, ...some.map(({ place }) => place)];
+    const args = [...storeFlags(env), '--no-progress', '--output-file', `json:${report}`, ...some.map(({ place }) => place)];
     const { stdout, stderr } = await startDrill(root, args, env).ended;
     assert.match(stdout, expected, stdout + stderr);
     return JSON.parse(readFileSync(report, 'utf8')).drills;

@@ -40,3 +40,9 @@ export async function startServers(t: TestContext, applications: readonly string
   }
   return env;
 }
+
+/** The flags that let a drill reach those servers. The lab opens PostgreSQL by itself. */
+export function storeFlags({ REDIS_URL, ETCD_URL, S3_PORT, DYNAMODB_PORT }: NodeJS.ProcessEnv): readonly string[] {
+  const ports = [REDIS_URL, ETCD_URL, S3_PORT, DYNAMODB_PORT].flatMap((address) => address?.match(/\d+$/) ?? []);
+  return ports.map((port) => `--allow-host=127.0.0.1:${port}`);
+}

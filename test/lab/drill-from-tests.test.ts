@@ -122,9 +122,9 @@ test('a test is inconclusive if the fence blocks it or the application stops', a
   await once(listener, 'listening');
   const { port } = listener.address() as AddressInfo;
   const report = await drill(0, ['--offline', 'apps/till/test'], { TILL_PORT: String(port) });
-  assert.deepEqual(report.tests.inconclusive.map(({ reason }) => reason).sort(), [
+  assert.deepEqual(report.tests.inconclusive.map(({ reason }) => reason.replace(/ from \S+,|\. Stub .*/g, '')).sort(), [
     'the application stopped during the test',
-    `the application tried to connect to 127.0.0.1:${port}, and the fence stopped it`,
+    `the application tried to connect to 127.0.0.1:${port} and the fence stopped it`,
   ]);
   assert.equal(connections, 0);
 });

@@ -149,7 +149,7 @@ describe('cleanup after an interrupted drill', { concurrency: 3 }, () => {
         const { server, port } = await listen((socket) => socket.resume());
         const DATABASE_URL = `ecto://${user}:secret@127.0.0.1:${postgres.env.PGPORT}/sentinel`;
         const env = { DATABASE_URL, TMPDIR: temporaryDirectory(), STAGE: stage, STAGE_PORT: String(port) };
-        const { child, ended } = startDrill(root, [...args, '--nodes', '2', '--format', 'events'], env);
+        const { child, ended } = startDrill(root, [...args, `--allow-host=127.0.0.1:${port}`, '--nodes', '2', '--format', 'events'], env);
         t.after(() => [server.close(), child.kill('SIGKILL')]);
         const reached = new Promise<void>((resolve) => {
           server.once('connection', () => resolve());

@@ -1,17 +1,15 @@
-/** The fence of `--explore` and `--offline`, against listeners and a folder that each test sets up. */
+/** The default fence and the strict one, against listeners and a folder that each test sets up. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { existsSync, readFileSync } from 'node:fs';
+import { createServer as createWebServer } from 'node:http';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Child, startChild } from '../../lab/nodes/child';
-import { event } from '../../lab/nodes/protocol';
-import { encloseSuite, fenceArguments } from '../../lab/race/test-fence';
+import type { LabNode } from '../../lab/nodes/node';
 import { shop } from '../support/drill-projects';
 import { directorySnapshot, labEnv, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
@@ -23,9 +21,9 @@ const root = writeProject(shop(['routes'], 'Depot'));
  * Sets up local listeners and a folder outside the project. `run` reports all traffic and file changes as `effects`, except connections to
  * the store, which every boot opens.
  */
-async function setUpExternalServices(t: TestContext, more = {}) {
+async function setUpExternalServices<More>(t: TestContext, more = {} as More) {
   const arrived: string[] = [];
-  const outside = writeProject({ kept: 'mine', other: 'mine' });
+  const outside = writeProject({ kept: 'mine', other: 'mine', 'full/photo': 'photo', 'old/photo': 'photo' });
   const listener = (name: string) => createServer(() => arrived.push(name));
   const hook = listener('hook').listen(0, '127.0.0.1');
   const local = listener('socket').listen(path.join(outside, 'socket'));
@@ -50,11 +48,11 @@ async function setUpExternalServices(t: TestContext, more = {}) {
   return { env, run, effects, listener };
 }
 
-describe('the fence', () => {
-  test('an explored call that the fence blocks is dropped and listed, unless --explore-with allows it', async (t) => {
+describe('the strict fence', () => {
+  test('an explored call that the fence blocks is dropped and listed, unless --explore-with names it, whose files stay in the copy', async (t) => {
     const { env, run } = await setUpExternalServices(t, { TELL_NODEDOWN: '1' });
     const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
-    const { status, report, effects } = await run('drill', ...flags.split(' '));
+    const { status, report, effects } = await run('drill', ...flags.split(' '), '--allow-host', `127.0.0.1:${env.STORE}`);
     const [{ explored, calls, scenarios }] = report.drills;
     assert.deepEqual(
       explored.dropped.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
@@ -66,18 +64,21 @@ describe('the fence', () => {
       ],
     );
     assert.deepEqual(
-      [status, effects.map((effect) => effect.split(' ')[0]), calls.length, scenarios[0].notes],
-      [0, ['note'], 2, [`The application tried to send to 127.0.0.1:${env.STORE}, and the fence stopped it.`]],
+      [status, effects, calls.length, scenarios[0].notes.map((note: string) => note.replace(/:\d+,/, ','))],
+      [0, [], 2, [`The application tried to send to 127.0.0.1:${env.STORE} from lib/routes.ex, and the fence stopped it.`]],
     );
   });
 
   test('--offline blocks sockets, programs and file writes, and makes the drill inconclusive', async (t) => {
-    const { run } = await setUpExternalServices(t);
-    const setup = 'true = Enum.all?(Routes.sockets(), &match?({:error, _}, &1)); Routes.programs(); Routes.files()';
+    const { run } = await setUpExternalServices(t, { MIX_ENV: 'test' });
+    const setup = 'Routes.refused_sockets(); Routes.programs(); Routes.files()';
     const { status, report, effects } = await run('drill', '--offline', '--scenario', 'boot', '--nodes', '2', '--setup', setup);
     const [scenario] = report.drills[0].scenarios;
     assert.deepEqual([status, effects, report.findings, scenario.status], [2, [], [], 'inconclusive']);
-    assert.match(scenario.reason, /^The application tried to connect to 127\.0\.0\.1:\d+, .* the fence stopped it\. Stub .*--offline\.$/);
+    assert.match(
+      scenario.reason,
+      /^The application tried to connect to 127\.0\.0\.1:\d+ from .* the fence stopped it\. Stub .*--offline\.$/,
+    );
   });
 
   test('with --offline, races with blocked calls are inconclusive, and other races pass', async (t) => {
@@ -97,93 +98,94 @@ describe('the fence', () => {
   });
 });
 
-/** Starts an epmd and a node that stand for the user's own. `visitors` lists the nodes that have connected. */
-async function startOtherNode(t: TestContext) {
-  const placeholder = createServer().listen(0, '127.0.0.1');
-  await once(placeholder, 'listening');
-  const port = String((placeholder.address() as AddressInfo).port);
-  await once(placeholder.close(), 'close');
-  const env = { ERL_EPMD_PORT: port, OTHER_EPMD: port, OTHER_COOKIE: randomUUID() };
-  const start = (program: string, args: string[], ready: RegExp) =>
-    new Promise<Child>((resolve, reject) => {
-      const onOutput = () => ready.test(child.output()) && resolve(child);
-      const child: Child = startChild({ program, args, cwd: temporaryDirectory(), env: { ...labEnv, ...env }, onOutput });
-      void child.exited.then(() => reject(new Error(child.output())));
-      t.after(child.kill);
-    });
-  await start('epmd', ['-address', '127.0.0.1', '-d', '-d'], /entering the main/);
-  const flags = `-noinput -name other@127.0.0.1 -setcookie ${env.OTHER_COOKIE} -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}`;
-  const watch = 'net_kernel:monitor_nodes(true), erlang:display(ready), receive Up -> erlang:display(Up) end';
-  const node = await start('erl', [...flags.split(' '), '-eval', watch], /ready/);
-  return { env, visitors: () => node.output().match(/nodeup.*/g) ?? [] };
-}
-
-const stateOf = (pid: number) => spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();
-
-/** A process that has exited is listed as `Z` until it is reaped, and as `X` while that happens. */
-const isRunning = (pid: number) => /^[^XZ]/.test(stateOf(pid));
-
-/** Polls until the signal has taken effect. A peer that ran on could begin to halt, and be suspended after it has closed its socket. */
-async function suspend(pid: number): Promise<void> {
-  process.kill(pid, 'SIGSTOP');
-  while (/^[^TXZ]/.test(stateOf(pid))) await delay(10);
-}
-
-async function checkSuite(t: TestContext, PATH: string | undefined) {
-  const files = ['lib/probe.ex', 'test/test_helper.exs', 'test/suite_test.exs'];
-  const project = writeProject({
-    ...shop(['routes'], 'Probe'),
-    ...Object.fromEntries(files.map((file) => [file, readFileSync(`test/lab/fence/${path.basename(file)}`, 'utf8')])),
-  });
-  const [other, HOME, before] = [await startOtherNode(t), temporaryDirectory(), directorySnapshot(project)];
-  const { env, effects, listener } = await setUpExternalServices(t, { ...other.env, PATH, HOME, PROJECT: project });
-  const lab = await openTestLab(project, { env, offline: true });
+async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
+  // As long as on macOS, so the nodes' own temporary directories are elsewhere.
+  const TMPDIR = path.join(temporaryDirectory(), 'x'.repeat(60)).slice(0, 56);
+  const { env, effects, listener } = await setUpExternalServices(t, { PATH, TMPDIR, MIX_ENV: 'dev' });
+  const sockets = temporaryDirectory();
+  const web = createWebServer(({ url }, response) => response.end(url)).listen(0, '127.0.0.1');
+  const [allowed, ignored] = [createServer().listen(path.join(sockets, 'allowed')), listener('ignored').listen(0, '127.0.0.1')];
+  await Promise.all([web, allowed, ignored].map((server) => once(server, 'listening')));
+  t.after(() => [web, allowed, ignored].map((server) => server.close()));
+  const [webPort, ignoredPort] = [web, ignored].map((server) => (server.address() as AddressInfo).port);
+  const allowHosts = [`localhost:${webPort}`, path.join(sockets, 'allowed')];
+  const lab = await openTestLab(root, { env, allowHosts, ignoreHosts: [`127.0.0.1:${ignoredPort}`] });
   t.after(() => lab.close());
-  const met = new Set<string>();
-  lab.fence!.onMet = (_node, target, isBoot) => met.add(isBoot ? `at boot: ${target}` : target);
-  const peers: number[] = [];
-  let taken = 0;
-  const run = async (...args: string[]) => {
-    const { output } = await lab.mixTest({
-      args: [...fenceArguments, '--formatter', 'ExUnit.CLIFormatter', ...args],
-      beforeGuard: (vm) => {
-        vm.on(event<number>('peer_started'), (pid) => peers.push(pid));
-        vm.on(event<[number, number]>('take_over'), ([port, signal]) => {
-          taken = port;
-          const server = listener('taken').listen(port, '127.0.0.1', () => connect(signal, '127.0.0.1').on('error', () => {}));
-          t.after(() => server.close());
-        });
-        return encloseSuite(lab, vm);
-      },
-      // A suspended peer cannot halt by itself.
-      afterTests: () => Promise.all(peers.filter(isRunning).map(suspend)),
-    });
-    assert.ok(/ tests?, 0 failures/.test(output), output);
-  };
+  let met: string[] = [];
+  lab.fence.onMet = (_node, { host }) => met.push(host ?? '');
+  const [a, b] = (await lab.boot(2)) as [LabNode, LabNode];
+  const connect = (node: LabNode, address: string) => node.eval(`with {:ok, _} <- :gen_tcp.connect(${address}, []), do: :ok`);
 
-  await run();
-  assert.deepEqual([peers.length, peers.filter(isRunning)], [5, []]);
-  assert.deepEqual(
-    new Set([...met].map((target) => target.replace(/^run .*\//, 'run '))),
-    new Set([
-      ...[env.HOOK, env.STORE, env.METRICS, other.env.OTHER_EPMD, taken].map((port) => `connect to 127.0.0.1:${port}`),
-      `connect to "${env.OUTSIDE}/socket"`,
-      'connect to the node other@127.0.0.1',
-      `send to 127.0.0.1:${env.METRICS}`,
-      ...['touch', 'sh', 'erl', 'epmd'].map((program) => `run ${program}`),
-      'start a peer node with -boot',
-      ...['tests', 'early', 'stdio', 'tcp', 'slave', 'nested'].map((vm) => `write in ${env.OUTSIDE}/${vm}`),
-    ]),
+  await t.test("this machine's services are blocked outside the test environment, and datagrams are dropped", async () => {
+    assert.equal(await a.eval('Routes.refused_sockets()'), ':ok');
+    assert.deepEqual(new Set(met), new Set([`127.0.0.1:${env.HOOK}`, `127.0.0.1:${env.STORE}`, `${env.OUTSIDE}/socket`]));
+    assert.match(lab.notices.join(), new RegExp(`send to 127.0.0.1:${env.METRICS} from lib/routes.ex:\\d+, .* datagram`));
+  });
+
+  await t.test('an allowed host is open, and an ignored one gets only a note', async () => {
+    met = [];
+    assert.equal(await connect(a, `{127, 0, 0, 1}, ${webPort}`), ':ok');
+    assert.equal(await connect(a, `{:local, "${sockets}/allowed"}, 0`), ':ok');
+    assert.equal(await connect(a, `~c"localhost", ${ignoredPort}`), '{:error, :eacces}');
+    assert.deepEqual(met, []);
+    assert.match(lab.notices.join(), /That host is ignored/);
+  });
+
+  await t.test("a node's port is open to the others, until another program takes it", async () => {
+    const port = await a.eval('Routes.listen()');
+    assert.equal(await connect(b, `~c"localhost", ${port}`), ':ok');
+    await a.eval('Agent.stop(Routes)');
+    while ((await connect(b, `{127, 0, 0, 1}, ${port}`)) === ':ok' || !lab.notices.join().includes('Nothing listens there'))
+      await delay(10);
+    assert.deepEqual(met, []);
+    const taker = listener('taker').listen(Number(port), '127.0.0.1');
+    t.after(() => taker.close());
+    await once(taker, 'listening');
+    assert.equal(await connect(b, `{127, 0, 0, 1}, ${port}`), '{:error, :eacces}');
+  });
+
+  await t.test(
+    'a program runs, and its proxy reaches only what the node may',
+    { skip: spawnSync('curl', ['-V']).status !== 0 },
+    async () => {
+      met = [];
+      for (const tunnel of ['-s', '-sp']) {
+        const curl = (port: unknown) => a.eval(`elem(System.cmd("curl", ["-q", "${tunnel}", "http://127.0.0.1:${port}/a?b"]), 0)`);
+        assert.deepEqual([await curl(webPort), await curl(env.HOOK)], ['"/a?b"', '""']);
+      }
+      assert.deepEqual(new Set(met), new Set([`127.0.0.1:${env.HOOK}`]));
+    },
   );
 
-  met.clear();
-  peers.length = 0;
-  await run('--only', 'test:test the VM of the tests');
-  assert.ok(met.has(`write in ${env.OUTSIDE}/tests`), 'the fence closes in a second run too');
-  assert.deepEqual([effects(), other.visitors(), directorySnapshot(HOME), directorySnapshot(project)], [[], [], [], before]);
+  await t.test('the nodes and their programs share one copy of the outside files', async () => {
+    met = [];
+    await a.eval('File.touch!(Routes.file("boot.log")); File.touch!(Routes.file("rows.dets")); Routes.files()');
+    assert.equal(await b.eval('Routes.read_files()'), ':ok');
+    await a.eval('Routes.listen(ifaddr: {:local, Routes.file("own")})');
+    assert.equal(await connect(b, '{:local, Routes.file("own")}, 0'), ':ok');
+    const temporary = JSON.parse(await a.eval('tap(Path.join(System.tmp_dir!(), "note"), &File.write!(&1, "a"))'));
+    await b.eval(`File.write!("${temporary}", "b", [:append])`);
+    assert.deepEqual([readFileSync(temporary, 'utf8'), met], ['ab', []]);
+  });
+
+  assert.deepEqual(effects(), []);
 }
 
-describe("the fence around verify's tests", () => {
-  test('a suite reaches its own ports and peers, and nothing else', (t) => checkSuite(t, labEnv.PATH));
-  test('so does a suite on a recent Elixir', { skip: skipRecent }, (t) => checkSuite(t, recentPath));
+describe('the default fence', () => {
+  test('on nodes', (t) => checkDefaultFence(t, labEnv.PATH));
+  test('on nodes of a recent Elixir', { skip: skipRecent }, (t) => checkDefaultFence(t, recentPath));
+
+  test('even with --offline, mix test reaches this machine and runs programs, but changes no outside file', async (t) => {
+    const { env, effects } = await setUpExternalServices(t, { TMPDIR: temporaryDirectory() });
+    const body = `Routes.files(); Routes.read_files(); File.write!(Path.join(System.tmp_dir!(), "left"), "")`;
+    const project = writeProject({
+      ...shop(['routes'], 'Depot'),
+      'test/test_helper.exs': 'ExUnit.start()',
+      'test/files_test.exs': `defmodule FilesTest do\nuse ExUnit.Case\ntest "files", do: (${body})\nend`,
+    });
+    const lab = await openTestLab(project, { env, offline: true });
+    t.after(() => lab.close());
+    const { status, output } = await lab.mixTest({ args: [] });
+    assert.deepEqual([status, effects(), lab.notices, existsSync(path.join(env.TMPDIR, 'left'))], [0, [], [], false], output);
+  });
 });

@@ -438,7 +438,7 @@ test('child crashes do not accumulate across schedules and restart the applicati
       end
       defmodule Shop do
         def start(_type, _arguments) do
-          File.write!(${JSON.stringify(starts)}, System.get_env("NETSPLIT_NODE", ""), [:append])
+          System.shell(~S(printf "$NETSPLIT_NODE" >> ${JSON.stringify(starts)}))
           limit = [strategy: :one_for_one, max_restarts: 2, max_seconds: 600]
           children = [Shop.Repo, {Shop.Listener, :static}, {DynamicSupervisor, [name: Shop.Pool] ++ limit}]
           started = Supervisor.start_link(children, limit)

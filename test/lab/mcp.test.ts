@@ -111,7 +111,7 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   git(cwd, 'commit', '-q', '-m', 'Elect without a quorum');
   const { client, tool } = await connect(t, cwd);
   const prompt = await client.getPrompt({ name: 'investigate', arguments: { symptom: 'sometimes we have two leaders' } });
-  for (const words of ['sometimes we have two leaders', 'review_cluster', 'drill-file', 'offline', 'verify', 'rootCause'])
+  for (const words of ['sometimes we have two leaders', 'review_cluster', 'drill-file', 'blocked host', 'verify', 'rootCause'])
     assert.ok(JSON.stringify(prompt.messages).includes(words), words);
   assert.match((await tool('review_cluster')({})).text, /lib\/election\/leader\.ex/);
   assert.match((await tool('explain_rule')({ rule: 'drill-file' })).text, /^# Drill files.+at_most_one/s);

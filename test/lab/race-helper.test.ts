@@ -18,7 +18,7 @@ test('a call is stopped when it reads a setting of the test helper that its node
       def check, do: :ok
       def start(_, _), do: :ets.new(:paid, [:named_table, :public]) && Supervisor.start_link([], strategy: :one_for_one)
       def pay(key) do
-        if Application.get_env(:shop, key) != Shop.Fake, do: File.write!("${charged}", "")
+        if Application.get_env(:shop, key) != Shop.Fake, do: System.cmd("touch", ["${charged}"])
         :ets.insert(:paid, {key})
       end
     end`,

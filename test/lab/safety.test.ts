@@ -113,7 +113,7 @@ test('a run cleans up after dead runs but not live ones, and Ctrl-C leaves nothi
   live.child.kill('SIGINT');
   const { status, stderr } = await live.ended;
   assert.equal(status, 2);
-  assert.match(stderr, /This runs the application in .* with MIX_ENV=test.* mail, HTTP calls and other stores are real/);
+  assert.match(stderr, /This runs the application in .* with MIX_ENV=test.* it reaches this machine's services, but no other machine/);
   assert.deepEqual(scratchDatabases(postgres), [lookalike]);
   assert.deepEqual(runDirectories(), []);
   await untilEnded([...live.processes, ...next.processes]);

@@ -78,7 +78,7 @@ test("verify distinguishes a fix from rejecting every call, and caches the base 
   assert.match(interrupted.stdout, /"verdict":"not-reproduced".*"stopped":"interrupted"/);
 });
 
-test('verify names a flaky test, and cannot tell if the fence breaks a setup_all or the code changes meanwhile', async () => {
+test('verify names a flaky test, lets tests run programs with --offline, and cannot tell if the code changes meanwhile', async () => {
   const root = commitAndTag('v1', {
     ...raceFile,
     'mix.exs': manifest,
@@ -92,13 +92,9 @@ test('verify names a flaky test, and cannot tell if the fence breaks a setup_all
 end`,
   });
   writeProject({ 'lib/shop.ex': atomic }, root);
-  const blocked = await startVerify(root, ['--offline']).ended;
-  assert.equal(blocked.status, 2, blocked.stdout);
-  assert.match(blocked.stdout, /run without `--offline`.*ProgramTest test runs.*\nInconclusive: `--offline` may have broken 1 test/s);
-
   const marker = JSON.stringify(path.join(temporaryDirectory(), 'ran'));
-  writeProject({ 'test/shop_test.exs': suite(`test "fails once", do: assert(File.mkdir(${marker}) != :ok)`) }, root);
-  const { child, ended } = startVerify(root, ['--format', 'events', '--write']);
+  writeProject({ 'test/shop_test.exs': suite(`test "fails once", do: assert(elem(System.cmd("mkdir", [${marker}]), 1) != 0)`) }, root);
+  const { child, ended } = startVerify(root, ['--offline', '--format', 'events', '--write']);
   child.stdout.on('data', (text) => /tests again/.test(text) && writeProject({ 'lib/late.ex': '# New' }, root));
   const { stdout } = await ended;
   assert.match(stdout, /"inconclusive":true,"conclusion":"Inconclusive: lib\/late.ex changed during the run/);

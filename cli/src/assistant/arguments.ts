@@ -26,11 +26,12 @@ function answerSchema(question: Question) {
 }
 
 /**
- * The arguments that `race`, `drill` and `verify` share. There is none for `--database-host`, because only the user may allow a remote
- * database.
+ * The arguments that `race`, `drill` and `verify` share. There is none for `--allow-host` or `--database-host`, because only the user may
+ * allow a host.
  */
 const runSettings = {
-  offline: optionalBoolean('Recommended: blocks new connections, programs, and writes outside the copy of the project'),
+  ignoreHosts: optionalStringList('Blocked HOST[:PORT] that cannot matter, such as a metrics collector. Only the user can allow a host'),
+  offline: optionalBoolean('Also block programs and this machine’s services; often inconclusive'),
   wait: z
     .int()
     .min(0)
@@ -134,7 +135,7 @@ export const toolInputSchemas = {
     save: optionalBoolean('Write the drill of these arguments to test/netsplit as a drill file, which `verify` needs'),
     noFiles: optionalBoolean('Run the default drill, although the project has drill files'),
     explore: optionalBoolean('Find a workload: call the public functions that use the project’s processes, with made-up arguments'),
-    exploreWith: optionalStringList('Also explore these, such as Shop.add/2. Their mail and HTTP are real, so ask the user'),
+    exploreWith: optionalStringList('Also explore these, such as Shop.add/2. They may run programs, so ask the user'),
     exploreWithout: optionalStringList('Functions or modules not to explore'),
     seed: optionalCount('Chooses and orders the explored functions'),
     from: gitRef('Git ref of the old version in a rolling deploy'),
@@ -168,6 +169,7 @@ const irregularFlags: Readonly<Record<string, string>> = {
   calls: 'call',
   scenarios: 'scenario',
   nodeNames: 'node-name',
+  ignoreHosts: 'ignore-host',
   since: 'changed-since',
   findFixes: 'diff',
   tests: 'no-tests',

@@ -3,6 +3,8 @@ import { type Flags, helpFlag } from '../options/arguments';
 
 export const flags: Flags = {
   'allow-run': { help: 'add the tools race, drill and verify, which run the project and any Elixir code' },
+  'allow-host': { value: 'HOST[:PORT]', repeatable: true, help: 'let every run really use this host, which no tool call can allow' },
+  'ignore-host': { value: 'HOST[:PORT]', repeatable: true, help: 'keep this host blocked in every run, without changing a verdict' },
   offline: { help: 'run every race, drill and verify offline, whatever the assistant passes' },
   ...helpFlag,
 };

@@ -3,6 +3,7 @@ import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
 import { Failure } from '../failure';
+import type { ParsedArguments } from '../options/arguments';
 import { type LabTool, type ToolRequest, toolInputSchemas } from './arguments';
 import { drillAnswer } from './drill-answer';
 import { checkedDirectory, runLab, type ToolCallContext } from './lab';
@@ -23,7 +24,9 @@ const alwaysOfflineNotice = 'The user has made every run of this server offline,
 
 const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
 
-export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline: boolean): void {
+export function registerLabTools(server: McpServer, cwd: string, parsed: ParsedArguments): void {
+  const isAlwaysOffline = parsed.has('offline');
+  const userFlags = ['allow-host', 'ignore-host'].flatMap((name) => parsed.values(name).map((host) => `--${name}=${host}`));
   // The SDK's transport does not notice that its client has gone.
   const disconnected = new AbortController();
   process.stdin.once('close', () => disconnected.abort()).once('end', () => disconnected.abort());
@@ -42,7 +45,7 @@ export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline
       };
       const request = { ...given, offline: isAlwaysOffline || given.offline === true };
       const directory = await checkedDirectory(request, cwd);
-      const call = { cwd, directory, signal: AbortSignal.any([signal, disconnected.signal]), progress };
+      const call = { cwd, directory, userFlags, signal: AbortSignal.any([signal, disconnected.signal]), progress };
       const text = await runs
         .answer(tool, request, call, (context) => run(request, context))
         .catch((error: unknown) => {
@@ -56,7 +59,7 @@ export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline
     'race',
     {
       description:
-        'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Mail and HTTP are real without `offline`. Use it when you suspect a race. Default: all race files.',
+        'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Other machines are blocked. Use it when you suspect a race. Default: all race files.',
       inputSchema: toolInputSchemas.race,
       annotations: { title: 'Run the project’s code to find races', ...runsCodeAnnotations },
     },
@@ -67,7 +70,7 @@ export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline
     'drill',
     {
       description:
-        'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Mail and HTTP are real without `offline`. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
+        'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Other machines are blocked. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
       inputSchema: toolInputSchemas.drill,
       annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
     },
@@ -80,7 +83,7 @@ export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline
     'verify',
     {
       description:
-        'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Mail and HTTP are real without `offline`. Use it when you have a fix. Answers fixed, not fixed, worse, not reproduced or inconclusive.',
+        'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Other machines are blocked. Use it when you have a fix. Answers fixed, not fixed, worse, not reproduced or inconclusive.',
       inputSchema: toolInputSchemas.verify,
       annotations: { title: 'Run the project’s code before and after a fix', ...runsCodeAnnotations },
     },

@@ -18,13 +18,15 @@ export interface ToolCallContext {
   readonly cwd: string;
   /** Where the command runs; see `checkedDirectory`. */
   readonly directory: string;
+  /** The flags that the user gave the server for every run. */
+  readonly userFlags: readonly string[];
   readonly signal: AbortSignal;
   progress(message: string): void;
 }
 
 type CommandEvent =
   | { readonly type: 'message'; readonly text: string }
-  | { readonly type: 'planned' | 'started' | 'finished' }
+  | { readonly type: 'blocked' | 'planned' | 'started' | 'finished' }
   | {
       readonly type: 'progress';
       readonly finished: number;
@@ -63,11 +65,11 @@ export async function checkedDirectory(request: ToolRequest<LabTool>, cwd: strin
 export async function runLab<Json>(
   tool: LabTool,
   request: ToolRequest<LabTool>,
-  { directory, signal, progress }: ToolCallContext,
+  { directory, userFlags, signal, progress }: ToolCallContext,
   answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
   const { path: _path, wait: _wait, files = [], ...settings } = request;
-  const args = [tool, ...toCommandLineFlags(settings), '--format=events', '--', ...files];
+  const args = [tool, ...toCommandLineFlags(settings), ...userFlags, '--format=events', '--', ...files];
   const reword = (message: string) => rewordForTool(message, tool, request);
   const variables = editorVariables(tool, request, directory, namedFiles(request, directory));
   const waiting = setInterval(() => progress('Waiting for the prompt of the user’s shell. VS Code may ask them about it.'), heartbeatMs);

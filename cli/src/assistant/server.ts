@@ -103,7 +103,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
   );
 
   registerPrompts(server);
-  if (parsed.has('allow-run')) registerLabTools(server, cwd, parsed.has('offline'));
+  if (parsed.has('allow-run')) registerLabTools(server, cwd, parsed);
 
   await server.connect(transport);
 }

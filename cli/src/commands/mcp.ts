@@ -14,7 +14,7 @@ decide and doctor. These five read the repository's files, change nothing and ru
 With --allow-run there are also race, drill and verify, which run the commands of those names: your application, its
 tests, and Elixir that the assistant writes, with your permissions and without a sandbox.
 
-Usage: netsplit mcp [--allow-run] [--offline] [DIRECTORY]
+Usage: netsplit mcp [FLAGS] [DIRECTORY]
 
 DIRECTORY is the project directory (default: the working directory).
 

@@ -17,8 +17,9 @@ Usage: netsplit verify [FLAG…] [FILE[:LINE]…] [--against REF]
 
 FILE is a race file, a drill file or a directory of them (default: test/netsplit), or the directory of a project.
 
-This runs both versions of your code, as race and drill do. Ecto Repos use a scratch database; mail, HTTP calls and
-other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/lab/verify.md is the manual.
+This runs both versions of your code, as race and drill do. Ecto Repos use a scratch database, and files change only
+in a copy. Other machines are blocked. This machine's services, such as Redis, are real in the test environment. Ctrl-C
+stops it and reports the results so far. docs/lab/verify.md is the manual.
 
 Flags:
 ${describeFlags(verifyFlags)}
@@ -27,7 +28,7 @@ Exit status: 0 fixed; 1 not fixed, or worse; 2 not reproduced, inconclusive, or 
 
 Examples:
   netsplit verify
-  netsplit verify test/netsplit/shop.race.exs --offline
+  netsplit verify test/netsplit/shop.race.exs
   netsplit verify --write --root-cause 'The election had no quorum check.'
   netsplit verify --against origin/main --format json
 `;

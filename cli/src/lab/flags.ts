@@ -22,10 +22,12 @@ export const budgetFlags = (parts: string): Flags => ({
 });
 
 export const bootFlags: Flags = {
+  'allow-host': { value: 'HOST[:PORT]', repeatable: true, help: 'let the application really use this host, or the Unix socket at a path' },
+  'ignore-host': { value: 'HOST[:PORT]', repeatable: true, help: 'keep this host blocked, without making a scenario inconclusive' },
   'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
   copy: { value: 'PATH', repeatable: true, help: 'copy this folder to the nodes, although it is large and git ignores it' },
-  offline: { help: 'let no call open a connection, start a program or write outside its copy' },
+  offline: { help: 'also let no call connect to this machine, start a program or write outside' },
 };
 
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
@@ -35,6 +37,8 @@ export function readRunOptions(parsed: ParsedArguments) {
   return {
     shard: shardOf(parsed.value('shard')),
     budgetMs: readDurationFlag(parsed, 'time-budget'),
+    allowHosts: parsed.values('allow-host'),
+    ignoreHosts: parsed.values('ignore-host'),
     databaseHosts: parsed.values('database-host'),
     nodeNames: parsed.values('node-name'),
     offline: parsed.has('offline'),

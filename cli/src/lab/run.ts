@@ -5,7 +5,7 @@ import type { LabOptions } from '../../../lab/lab';
 import { Failure } from '../failure';
 import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
-import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter } from './progress';
+import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter, writeEvent } from './progress';
 
 export async function runInLab<Event extends LabEvent, Result>(
   parsed: ParsedArguments,
@@ -14,10 +14,8 @@ export async function runInLab<Event extends LabEvent, Result>(
   formatter: ProgressFormatter<Event>,
   run: (options: LabOptions & { onEvent(event: Event): void }) => Promise<Result>,
 ): Promise<Result> {
-  const progress =
-    parsed.value('format') === 'events'
-      ? createEventProgress(host, formatter)
-      : createTextProgress(host, formatter, parsed.has('no-progress'));
+  const isEvents = parsed.value('format') === 'events';
+  const progress = isEvents ? createEventProgress(host, formatter) : createTextProgress(host, formatter, parsed.has('no-progress'));
   const controller = new AbortController();
   const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
   // A second signal ends the process as usual; the nodes halt with it.
@@ -36,6 +34,7 @@ export async function runInLab<Event extends LabEvent, Result>(
       progress: progress.message,
       status: progress.status,
       onEvent: progress.event,
+      onBlocked: isEvents ? ({ host: blocked, from }) => writeEvent(host, { type: 'blocked', host: blocked, from }) : undefined,
     });
   } finally {
     process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('disconnect', interrupt);

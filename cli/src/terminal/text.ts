@@ -42,8 +42,7 @@ export function oneLine(text: string): string {
   return printable(text.replace(/(?<!\s)\s*[\r\n]\s*/g, ' '));
 }
 
-/** Quotes an argument for a POSIX shell, if it needs quoting. */
-export const shellQuote = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+export { shellQuote } from '../../../core/text/shell-quote';
 
 /** Under `mix netsplit`, prefixes the commands in the text with `mix`, because `netsplit` may not be on the PATH. */
 export const withMixPrefix = (text: string, env: Readonly<Record<string, string | undefined>>): string =>

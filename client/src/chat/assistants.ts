@@ -3,15 +3,23 @@ import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, w
 import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
 import { allowRunSetting, mayAssistantsRun } from './run-consent';
 
-const followedSettings = [allowRunSetting, 'netsplit.lab.offline', 'netsplit.race.env', 'netsplit.drill.env'];
+const followedSettings = [
+  allowRunSetting,
+  'netsplit.lab.offline',
+  'netsplit.lab.allowHosts',
+  'netsplit.lab.ignoreHosts',
+  'netsplit.race.env',
+  'netsplit.drill.env',
+];
 
 /** The settings' variables are passed as data, since they differ between the tools and must not affect the server itself. */
 function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly variables: Variables } {
   if (!mayAssistantsRun()) return { flags: [], variables: {} };
   const settings = workspace.getConfiguration('netsplit', folder);
   const [race, drill] = ['race.env', 'drill.env'].map((name) => variablesOf(settings.get(name)));
+  const hosts = (kind: string) => settings.get<string[]>(`lab.${kind}Hosts`, []).map((host) => `--${kind}-host=${host}`);
   return {
-    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : [])],
+    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : []), ...hosts('allow'), ...hosts('ignore')],
     variables: { [mcpVariablesName]: JSON.stringify({ race, drill }) },
   };
 }

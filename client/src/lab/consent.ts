@@ -119,9 +119,12 @@ async function askOnce(
   if (workspaceState.get(key) !== terms) {
     const detail = [
       `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${effect}`,
-      args.includes('--offline')
-        ? 'Ecto Repos use a scratch database. After its boot, a node opens no connection, starts no program and writes only in its copy. NIFs, open connections and recorded tests are not fenced.'
-        : 'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real. The setting netsplit.lab.offline stops new connections.',
+      `Ecto Repos use a scratch database, and other files are changed only in a copy. ${
+        mixEnv.includes('test')
+          ? 'In the test environment, services on this machine, such as Redis, are real.'
+          : 'Services on this machine are blocked.'
+      } Other machines are blocked. The setting netsplit.lab.allowHosts opens one. NIFs, programs and compilation can get past this.`,
+      ...(args.includes('--offline') ? ['After its boot, a node also opens no connection and starts no program.'] : []),
       ...described,
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
       'The run gets your shell’s variables, such as direnv’s. You are asked once for this project and these settings.',

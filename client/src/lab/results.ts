@@ -1,7 +1,7 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
 import { type CancellationToken, Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
 import type { Place } from '../../../core/picture/types';
-import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
+import type { BlockedHost, LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
 import { resultFor } from './later-run';
 import type { FailureOf, Presenter, ResultOrigin } from './presenter';
@@ -20,7 +20,13 @@ export interface ResultViews<Shown> {
 export interface RunEventHandler<Event, Shown> {
   handle(event: Event): void;
   /** Complete only after the last event. */
-  readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string; summary?: string };
+  readonly outcome: {
+    readonly findings: Shown[];
+    readonly pages: Shown[];
+    readonly blocked: BlockedHost[];
+    error?: string;
+    summary?: string;
+  };
 }
 
 export function createRunEventHandler<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
@@ -36,7 +42,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   const results = new Map<string, Result>();
   /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
-  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [] };
+  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [], blocked: [] };
   const originOf = ({ id }: TestItem): ResultOrigin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));
@@ -222,6 +228,8 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
         case 'message':
           progress(event.text.startsWith('This runs') ? 'Starting' : event.text);
           return write(event.text);
+        case 'blocked':
+          return void outcome.blocked.push(event);
         case 'planned':
           return plan(event.scenarios);
         case 'started': {

@@ -1,7 +1,7 @@
 /** Runs the jobs of one tool, keeps the resulting squiggles and pages, and registers the command that opens a page. */
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
 import type { ConfirmCalls } from '../drill/explore-consent';
-import type { Invocation, LabCli, Report, ScenarioResult } from './cli';
+import type { BlockedHost, Invocation, LabCli, Report, ScenarioResult } from './cli';
 import { rewordEventForEditor } from './events';
 import type { Job } from './jobs';
 import type { TrackRun } from './panel';
@@ -17,6 +17,7 @@ export interface JobOutcome {
   readonly showPage: (() => void) | undefined;
   readonly pages: readonly ResultOrigin[];
   readonly hasFinding: boolean;
+  readonly blocked: readonly BlockedHost[];
   readonly error: string | undefined;
   readonly summary: string | undefined;
 }
@@ -80,7 +81,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
-      return { showPage, pages: outcome.pages, hasFinding: outcome.findings.length > 0, error: outcome.error, summary: outcome.summary };
+      const { pages, findings, blocked, error, summary } = outcome;
+      return { showPage, pages, hasFinding: findings.length > 0, blocked, error, summary };
     },
     forget(matches) {
       squiggles.clear(matches);

@@ -13,6 +13,7 @@ import {
   workspace,
 } from 'vscode';
 import { askForDeploy, type Deploy } from '../drill/deploy';
+import { offerHosts } from './blocked-hosts';
 import type { Invocation, LabCli } from './cli';
 import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
@@ -136,6 +137,10 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
             }),
           );
           endings[kind].push(ending);
+          const again = new TestRunRequest(job.targets, undefined, profile);
+          void offerHosts(rootOf(job.project), ending.blocked, () =>
+            start(again, undefined, { deploy: deploys.get(job.project), opensPage: true }),
+          );
         }
       });
       if (!watcher) for (const tool of runKinds) showJobOutcomes(tool, endings[tool]);

@@ -13,7 +13,8 @@ import {
 } from 'vscode';
 import { isShownDrill } from '../../webview/drill/messages';
 import { isShownRace } from '../../webview/race/messages';
-import type { Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
+import { offerHosts } from '../lab/blocked-hosts';
+import type { BlockedHost, Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
 import { canRun, confirmVerify } from '../lab/consent';
 import { fileAndLineArgument } from '../lab/jobs';
 import { verifyCommand } from '../lab/panel';
@@ -104,8 +105,10 @@ async function verify(parts: VerifyDependencies, request: Request): Promise<void
       await tree.settled();
       if (token.isCancellationRequested) return;
       const args = [...targets.map(fileAndLineArgument), `--against=${against}`, ...settings.args];
-      const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write });
+      const blocked: BlockedHost[] = [];
+      const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write }, blocked);
       if (!token.isCancellationRequested) conclude(result);
+      void offerHosts(root, blocked, () => verify(parts, request));
     });
   } finally {
     page.end();
@@ -113,12 +116,13 @@ async function verify(parts: VerifyDependencies, request: Request): Promise<void
   }
 }
 
-/** Returns the report, or an error message. */
+/** Returns the report, or an error message. Adds what the fence blocks to `blocked`. */
 function runCli(
   cli: LabCli,
   invocation: Invocation,
   { token }: CancellationTokenSource,
   { report, write }: Readonly<Record<'report' | 'write', (text: string) => void>>,
+  blocked: BlockedHost[],
 ): Thenable<VerifyReport | string> {
   return window.withProgress({ location: ProgressLocation.Window, title: 'Verify' }, async (progress) => {
     let result: VerifyReport | string = '';
@@ -130,6 +134,7 @@ function runCli(
       if (event.type === 'message') write(event.text);
       if (event.type === 'message' && !event.text.startsWith('This runs')) tell(event.text);
       if (event.type === 'progress') tell(progressText(event));
+      if (event.type === 'blocked') blocked.push(event);
       if (event.type === 'error') result = event.message;
       if (event.type === 'report') result = event;
     };

@@ -13,7 +13,9 @@ export const drillNodesExpression = 'Enum.map(String.split(nodes, ","), &String.
  * those of the Mix environment during a drill.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
-  const drill: RecipeFile = [drillPath, template, '`netsplit drill` runs this test of partitions and node failures.'];
+  // The lab blocks this machine's services, except the databases that it creates.
+  const flags = recipe.needs?.includes('redix') ? ' --allow-host localhost:6379' : '';
+  const drill: RecipeFile = [drillPath, template, `\`netsplit drill${flags}\` runs this test of partitions and node failures.`];
   return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
 }
 

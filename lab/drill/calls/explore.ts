@@ -8,7 +8,7 @@ import type { NodeGroup } from '../../group';
 import type { CallOutline, Exploration, FunctionSurvey, SkippedFunction } from '../../history/traffic';
 import type { Version } from '../../history/versions';
 import type { Lab } from '../../lab';
-import { bootGracePeriodMs, Fence } from '../../nodes/fence';
+import { bootGracePeriodMs, type Fence } from '../../nodes/fence';
 import type { LabNode } from '../../nodes/node';
 import { resume } from '../../nodes/project';
 import { event, request } from '../../nodes/protocol';
@@ -66,7 +66,7 @@ export async function explore(
   const groups: NodeGroup[] = [];
   const passes = new Set<string>();
   const open = async (version: Version) => {
-    const fence = new Fence(passes, true);
+    const fence = lab.newFence({ strict: { passes, isMadeUp: true }, hasOwnFiles: true });
     const group = await lab.openGroup(poolLimit, [...names.values()], 0, version === 'old' ? previous : undefined, fence);
     groups.push(group);
     const boot = async (label: string) => {

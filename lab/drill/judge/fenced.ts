@@ -1,6 +1,9 @@
 /** Adjusts a scenario's result after the fence has blocked an outside access. */
+import { capitalize } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
-import { blockedAccessText } from '../../history/fence';
+import { blockedAccessText, fenceAdvice } from '../../history/fence';
+
+const exploreAdvice = 'Stub that in this Mix environment, or leave out the function with --explore-without.';
 
 interface Outcome {
   readonly doubt: string | undefined;
@@ -11,17 +14,18 @@ interface Outcome {
 /**
  * Adjusts a run that lasted from `from` to `to`. If it failed and the fence had blocked anything in this cluster by `to`, it becomes
  * inconclusive: a blocked access can crash a process or lose state, even in a later scenario.
- * A run without failures gets a note on the accesses blocked during it, or is inconclusive if one may have come from a user-written call.
+ * A run without failures is inconclusive too if one of those accesses may have been needed by a user-written call. Otherwise it gets a note
+ * on the accesses blocked during it.
  */
 export function discountFenceFailures<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));
-  const own = met.filter(({ at }) => at >= from);
-  const text = (these: typeof met) => `T${blockedAccessText(these.map(({ target }) => target)).slice(1)}.`;
-  const advice = met.some(({ blocksCalls }) => blocksCalls)
-    ? 'Stub that in this Mix environment, or run without --offline.'
-    : 'Stub that in this Mix environment, or leave out the function with --explore-without.';
+  const text = (these: typeof met) => `${capitalize(blockedAccessText(these))}.`;
+  const blocksCalls = met.some((event) => event.blocksCalls);
+  const advice = fenceAdvice(met, blocksCalls ? undefined : exploreAdvice);
   if (met.length > 0 && run.failures.length > 0)
     return { ...run, failures: [], doubt: `${text(met)} What went wrong afterwards may follow from that. ${advice}` };
-  if (own.some(({ blocksCalls }) => blocksCalls)) return { ...run, doubt: `${text(own)} ${advice}` };
-  return own.length > 0 ? { ...run, notes: [...run.notes, text(own)] } : run;
+  if (blocksCalls) return { ...run, doubt: `${text(met)} ${advice}` };
+  // A connection that is missing since an earlier scenario may still be missed in this one.
+  const noted = met.filter(({ at, host }) => at >= from || host);
+  return noted.length > 0 ? { ...run, notes: [...run.notes, `${text(noted)} ${fenceAdvice(noted, '')}`.trim()] } : run;
 }

@@ -3,7 +3,6 @@ import { setMaxListeners } from 'node:events';
 import { consoleLabel, type DrillOutline, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import type { Version } from '../../history/versions';
 import type { Lab, PreviousVersion } from '../../lab';
-import { Fence } from '../../nodes/fence';
 import { examine } from '../../oracles/drill/index';
 import { consoleNameOf } from '../cluster/console-name';
 import type { ProjectTraits } from '../cluster/traits';
@@ -113,7 +112,7 @@ export class Runner {
       ...(previous && { deploy: { commit: previous.commit, migrations: previous.migrations, alone: this.#alone } }),
       ...(spec.explored && { explored: spec.explored }),
       notes: traits.shared
-        ? [`The clusters ran one after the other, because they share ${traits.shared}. That was not reset between them.`]
+        ? [`The clusters ran one after the other, because they may share ${traits.shared}. The lab resets no real store between them.`]
         : [],
     };
     if (spec.script && !outline.script)
@@ -181,7 +180,9 @@ export class Runner {
     let count = 0;
     const { spec, previous } = this.drill;
     const isMadeUp = spec.explored !== undefined && !spec.write && !spec.put && !spec.observe && !spec.invariants?.length;
-    const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes), isMadeUp) : undefined;
+    const strict = spec.explored || this.lab.isOffline ? { passes: new Set(spec.passes), isMadeUp } : undefined;
+    const fence = this.lab.newFence({ strict, hasOwnFiles: true });
+    const written = [spec.setup, spec.write, spec.put, spec.observe, spec.script, spec.explored ? undefined : spec.calls?.length];
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const oldVersion = roll?.from === 'old' ? previous : undefined;
     const group = await this.lab.openGroup(this.capacity.poolLimit, members, later, oldVersion, fence);
@@ -193,6 +194,7 @@ export class Runner {
       keys: this.drill.spec.keys,
       isControl,
       isOffline: this.lab.isOffline,
+      hasOwnCalls: written.some(Boolean) || Boolean(spec.invariants?.length),
       hide: this.secrets.hide,
       names: this.#names,
       mixEnv: this.lab.project.mixEnv,

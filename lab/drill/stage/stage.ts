@@ -4,6 +4,7 @@ import type { NodeGroup } from '../../group';
 import type { DrillHistory, Holder, Label, Observation, Timeline } from '../../history/drill';
 import { scriptLabel } from '../../history/script';
 import type { Version } from '../../history/versions';
+import type { MetAccess } from '../../nodes/fence';
 import type { LabNode } from '../../nodes/node';
 import { isUserError, TimeoutError } from '../../nodes/vm';
 import { isOutageUndecided, outagesOf } from '../../oracles/drill/availability';
@@ -42,8 +43,10 @@ export interface StageOptions extends ClusterOptions {
   readonly keys: number | undefined;
   /** Whether this is the control run, which polls and writes less often. */
   readonly isControl: boolean;
-  /** Whether the fence also applies to user-written calls, not only to explored ones. */
+  /** Whether the strict fence also applies to user-written calls, not only to explored ones. */
   readonly isOffline: boolean;
+  /** Whether the drill has calls that the user wrote. */
+  readonly hasOwnCalls: boolean;
   /** Masks the secrets in a text. */
   hide(text: string): string;
   nextValue(): number;
@@ -95,7 +98,7 @@ export class Stage {
     this.traits = options.traits;
     this.labels = [...options.names.keys()];
     this.cluster = new Cluster(group, { ...options, prepare });
-    if (group.fence) group.fence.onMet = (node, target, isBoot) => this.#onFence(node, target, options.isOffline && !isBoot);
+    group.fence.onMet = (node, access) => this.#onFence(node, access);
     this.roll = options.roll;
     this.cluster.version = options.roll?.from;
     this.timeline = { repetition: options.repetition, events: this.cluster.events };
@@ -122,11 +125,13 @@ export class Stage {
   }
 
   /** Records a blocked access once per target and scenario, however often a client retries. */
-  #onFence(node: Label, target: string, blocksCalls: boolean): void {
+  #onFence(node: Label, { target, host, from, isBoot }: MetAccess): void {
+    const { isOffline, hasOwnCalls } = this.options;
+    const blocksCalls = (hasOwnCalls && host !== undefined) || (isOffline && !isBoot);
     const { events } = this.cluster;
     const since = events.slice(events.map(({ type }) => type).lastIndexOf('scenario') + 1);
     if (!since.some((event) => event.type === 'fence' && event.target === target && event.blocksCalls === blocksCalls))
-      this.cluster.record({ type: 'fence', node, target, blocksCalls });
+      this.cluster.record({ type: 'fence', node, target, host, from, blocksCalls });
   }
 
   /** Whether the cluster is unfit for further faults, which would only show the consequences of an earlier one. */
@@ -368,7 +373,7 @@ export class Stage {
   }
 
   async #closeFence(): Promise<void> {
-    if (this.group.fence) await this.cluster.race(this.group.fence.close());
+    await this.cluster.race(this.group.fence.close());
   }
 
   async #runSetup(label: Label): Promise<void> {

@@ -42,7 +42,7 @@ export async function recordWithFallback<Result>(
   let best = await attempt(false);
   const { files = [], failures, tests } = best;
   const control = failures > toleratedFailures(tests) ? await runControl(lab, files, progress) : undefined;
-  if (control && (control.failures < failures || control.blocked.length > 0)) {
+  if (control && control.failures < failures) {
     progress('The tests may rely on the ids of a new database. Trying with those');
     await lab.database?.restore(lab.database.initial);
     const second = await attempt(true, files);

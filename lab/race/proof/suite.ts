@@ -1,6 +1,7 @@
 /** Runs `mix test` in the lab, and collects the result of each test. */
 import type { Place } from '../../history/place';
 import type { Lab } from '../../lab';
+import type { Fence } from '../../nodes/fence';
 import { event } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import { OutOfTime } from '../../stop';
@@ -18,7 +19,8 @@ interface SuiteOptions {
   /** A `performance.now()` timestamp. */
   readonly deadline: number;
   readonly callers?: CallerWatch | undefined;
-  beforeGuard(vm: Vm): Promise<unknown>;
+  readonly fence?: Fence;
+  beforeGuard?(vm: Vm): Promise<unknown>;
 }
 
 const testFinished = event<TestResult>('test_finished');
@@ -30,7 +32,7 @@ const maxTimeoutMs = 2 ** 31 - 1;
  * Runs `mix test` and returns the results, without skipped or excluded tests. Throws `OutOfTime` at the deadline, and a `Rejection` if the
  * suite aborts.
  */
-export async function runSuite(lab: Lab, { args, deadline, callers, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
+export async function runSuite(lab: Lab, { args, deadline, callers, ...hooks }: SuiteOptions): Promise<readonly TestResult[]> {
   const results: TestResult[] = [];
   let isFinished = false;
   let isLate = false;
@@ -39,7 +41,7 @@ export async function runSuite(lab: Lab, { args, deadline, callers, beforeGuard 
   const { output } = await lab
     .mixTest({
       args: [...options, ...args],
-      beforeGuard,
+      ...hooks,
       beforeStart: async (vm) => {
         await callers?.start(vm);
         vm.on(testFinished, (result) => results.push(result));

@@ -49,7 +49,7 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
   await workbench.underlined('warning').waitFor();
   await workbench.line('if leader_dead?(state)').getByText('leader_dead?').click();
   await workbench.quickFix('Run this on real nodes');
-  for (const text of [folder, 'MIX_ENV=dev', 'Mail, HTTP calls and other stores']) await dialog().getByText(text).waitFor();
+  for (const text of [folder, 'MIX_ENV=dev', 'Services on this machine are blocked']) await dialog().getByText(text).waitFor();
   await workbench.line('at_most_one "leader", Election.leader?()').waitFor();
   await workbench.picture('drill-confirmation');
   assert.equal(readFileSync(path.join(folder, drillFile), 'utf8'), existingDrill);

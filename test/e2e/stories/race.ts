@@ -95,7 +95,7 @@ step('races are listed without running any code, and a declined run runs none', 
   await row('Race the calls from the tests').waitFor();
   await expand('hits_hit.race.exs');
   await runItem('two visits');
-  for (const text of [folder, 'MIX_ENV=test', 'Mail, HTTP calls and other stores']) await dialog().getByText(text).waitFor();
+  for (const text of [folder, 'MIX_ENV=test', 'such as Redis, are real']) await dialog().getByText(text).waitFor();
   await workbench.picture('race-confirmation');
   await dialog().getByRole('button', { name: 'Cancel' }).click();
   await dialog().waitFor({ state: 'hidden' });

@@ -6,26 +6,35 @@ defmodule Routes do
   def file(name), do: Path.join(System.fetch_env!("OUTSIDE"), name)
   def connect(name \\ "HOOK", options \\ []), do: :gen_tcp.connect(@loopback, port(name), options)
 
-  def sockets do
+  def listen(options \\ [ip: @loopback]) do
+    {:ok, _} = Agent.start(fn -> elem(:gen_tcp.listen(0, options), 1) end, name: __MODULE__)
+    with {:ok, {_, port}} <- Agent.get(__MODULE__, &:inet.sockname/1), do: port
+  end
+
+  def refused_sockets do
     {:ok, udp} = :gen_udp.open(0)
     {:ok, stream} = :socket.open(:inet, :stream)
     {:ok, datagram} = :socket.open(:inet, :dgram)
     {:ok, primitive} = :prim_inet.open(:tcp, :inet, :stream)
     address = %{family: :inet, addr: @loopback, port: port("HOOK")}
 
-    [
+    connections = [
       connect(),
       connect("STORE"),
       connect("HOOK", inet_backend: :socket),
       :gen_tcp.connect(~c"localhost", port("HOOK"), []),
+      :gen_tcp.connect({0, 0, 0, 0, 0, 0xFFFF, 0x7F00, 1}, port("HOOK"), []),
       :gen_tcp.connect({:local, file("socket")}, 0, []),
-      :gen_udp.send(udp, @loopback, port("METRICS"), "x"),
-      :gen_udp.connect(udp, @loopback, port("METRICS")),
       :socket.connect(stream, address),
-      :socket.sendto(datagram, "x", %{address | port: port("METRICS")}),
-      :socket.sendmsg(datagram, %{addr: %{address | port: port("METRICS")}, iov: ["x"]}),
       :prim_inet.connect(primitive, @loopback, port("HOOK"))
     ]
+
+    true = Enum.all?(connections, &match?({:error, _}, &1))
+    :ok = :gen_udp.send(udp, @loopback, port("METRICS"), "x")
+    :ok = :gen_udp.connect(udp, @loopback, port("METRICS"))
+    :ok = :gen_udp.send(udp, "x")
+    :ok = :socket.sendto(datagram, "x", %{address | port: port("METRICS")})
+    :ok = :socket.sendmsg(datagram, %{addr: %{address | port: port("METRICS")}, iov: ["x"]})
   end
 
   def programs do
@@ -60,8 +69,21 @@ defmodule Routes do
     File.chmod!(file("other"), 0o600)
     :ok = :prim_file.write_file(file("primitive"), "x")
     :ok = :ets.tab2file(:ets.new(:rows, []), String.to_charlist(file("table")))
-    ~w(a boot.log linked moved other primitive rows.dets socket table) = Enum.sort(File.ls!(file("")))
+    {:error, :eexist} = File.rmdir(file("full"))
+    File.rename!(file("full"), file("a folder"))
+    File.rm_rf!(file("old"))
+    ["a", "a folder" | ~w(boot.log linked moved other primitive rows.dets socket table)] = Enum.sort(File.ls!(file("")))
     File.rm_rf!(file("a"))
+  end
+
+  # What `files/0` leaves, as another node or a program sees it.
+  def read_files do
+    [false, false, false, false] = for name <- ~w(kept a full old/photo), do: File.exists?(file(name))
+    "mine and more" = File.read!(file("moved"))
+    {"photo", 0} = System.cmd("cat", [file("a folder/photo")])
+    {"photo", 0} = System.shell("cat '#{file("a folder/photo")}'")
+    ~c"mine and more" = :os.cmd(~c"cat <#{file("moved")}")
+    :ok
   end
 end
 

@@ -28,8 +28,11 @@ for module <- [:pubkey_os_cacerts, Fence.Certificates] do
 end
 
 trusted = fn -> for {:cert, der, _} <- :public_key.cacerts_get(), uniq: true, do: der end
-journal = Path.expand("journal")
-Fence.install(%{writable: [], journal: journal, needs: %{}, passed: [], isMadeUp: false})
+layout = %{tree: folder, mirror: folder, directory: folder}
+:persistent_term.put(Netsplit.Files, layout)
+folders = Map.new([:outside, :temporary, :listeners], &{&1, folder})
+Fence.install(Map.merge(folders, %{writable: [folder], allowed: [], ignored: [], isMachineOpen: true}))
+Fence.restrict(%{needs: %{}, passed: [], isMadeUp: false})
 assert Fence.boot(trusted) == [system]
 Fence.close(%{needs: %{}})
 assert {trusted.(), Fence.take_met()} == {[system], nil}

@@ -68,6 +68,7 @@ defmodule Netsplit.Database do
     config = repo.config()
     {:ok, _} = repo.__adapter__().ensure_all_started(config, :temporary)
     database = database || config[:maintenance_database] || "postgres"
+    Netsplit.Fence.permit(Target.of(config).addresses)
 
     options =
       config

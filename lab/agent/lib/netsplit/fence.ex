@@ -1,60 +1,73 @@
 defmodule Netsplit.Fence do
   @moduledoc """
-  Decides what this node may access outside itself. `lab/nodes/fence.ts` describes the requests.
+  Decides what this VM may access outside itself. `lab/nodes/fence.ts` describes the requests.
 
-  The first boot, until `close/1`, may access this machine, and its accesses are counted as
-  `needs`. Afterwards only a boot may repeat them, up to those counts. `Netsplit.Fence.Gates`
-  intercepts the accesses.
+  `install/1` sets up the default fence: `Netsplit.Fence.Gates` intercepts the accesses,
+  `Netsplit.Fence.Hosts` decides on connections, and `Netsplit.Fence.Disk` diverts writes.
+
+  `restrict/1` adds the strict fence, which judges what the default one lets through. The first
+  boot, until `close/1`, may access all of that, and its accesses are counted as `needs`.
+  Afterwards only a boot may repeat them, up to those counts.
   """
 
   alias Netsplit.Control
-  alias Netsplit.Fence.{Certificates, Disk, Gates, Network, Suite}
+  alias Netsplit.Fence.{Caller, Certificates, Disk, Gates, Hosts, Listeners, Network, Programs}
+  alias Netsplit.Fence.Proxy
 
   @typedoc "An attempted access, such as `connect to 127.0.0.1:6379` or `run /bin/sh`."
   @type target :: String.t()
   @type needs :: %{target => pos_integer}
+  @type settings :: %{
+          writable: [Path.t()],
+          outside: Path.t(),
+          temporary: Path.t(),
+          listeners: Path.t(),
+          allowed: [Hosts.pattern()],
+          ignored: [Hosts.pattern()],
+          isMachineOpen: boolean
+        }
 
   # A boot lasts this long past the application's start, since clients connect after `init/1`.
   @boot_grace_ms 1_000
   @handshake_ms 300
 
-  @spec install(%{
-          writable: [Path.t()],
-          journal: Path.t(),
-          needs: needs | nil,
-          passed: [target],
-          isMadeUp: boolean
-        }) ::
-          nil
-  def install(%{needs: needs, passed: passed} = options) do
-    Certificates.load()
-    :ok = :proc_lib.start(__MODULE__, :own_tables, [options])
-    for target <- passed, do: put({:permitted, target}, true)
-    put(:needs, needs)
-    put(:options, options)
-    put(:made_up?, options.isMadeUp)
+  @spec install(settings) :: nil
+  def install(settings) do
+    :ok = :proc_lib.start(__MODULE__, :own_tables, [settings])
+    System.put_env("TMPDIR", settings.temporary)
+    disable_downloads()
     begin_boot()
+    Programs.install()
     Gates.install()
     nil
   end
 
   @doc false
-  @spec own_tables(map) :: no_return
-  def own_tables(options) do
+  @spec own_tables(settings) :: no_return
+  def own_tables(settings) do
     :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
-    Disk.start(options)
+    Disk.start(settings)
+    Hosts.start(settings)
+    Listeners.start(settings.listeners)
+    Proxy.start()
     :proc_lib.init_ack(:ok)
     Process.sleep(:infinity)
   end
 
-  @doc "The options for a fence like this one, in a VM whose boot may access nothing."
-  @spec closed_options() :: map
-  def closed_options do
-    permitted = List.flatten(:ets.match(__MODULE__, {{:permitted, :"$1"}, true}))
-    %{get(:options) | needs: %{}, passed: permitted}
+  @spec restrict(%{needs: needs | nil, passed: [target], isMadeUp: boolean}) :: nil
+  def restrict(%{needs: needs, passed: passed, isMadeUp: made_up?}) do
+    Certificates.load()
+    for target <- passed, do: put({:passed, target}, true)
+    put(:needs, needs)
+    put(:made_up?, made_up?)
+    put(:strict?, true)
+    nil
   end
 
-  @doc "Ends the first boot, and limits later boots to the accesses in `needs`."
+  @spec strict?() :: boolean
+  def strict?, do: get(:strict?) == true
+
+  @doc "Ends the first boot. A strict fence limits later boots to the accesses in `needs`."
   @spec close(%{needs: needs}) :: nil
   def close(%{needs: needs}) do
     put(:needs, needs)
@@ -66,9 +79,8 @@ defmodule Netsplit.Fence do
   @spec boot((() -> result)) :: result when result: term
   def boot(start) do
     if installed?() do
-      # Otherwise tzdata's download would be blocked and reported a few seconds after each boot.
-      Application.put_env(:tzdata, :autoupdate, :disabled, persistent: true)
-      Certificates.prefer_configured()
+      disable_downloads()
+      if strict?(), do: Certificates.prefer_configured()
       begin_boot()
 
       try do
@@ -81,17 +93,21 @@ defmodule Netsplit.Fence do
     end
   end
 
+  # Otherwise tzdata's download would be blocked and reported a few seconds after each boot.
+  defp disable_downloads,
+    do: Application.put_env(:tzdata, :autoupdate, :disabled, persistent: true)
+
   defp begin_boot do
     :ets.match_delete(__MODULE__, {{:used, :_}, :_})
     put(:boot_ends, :infinity)
   end
 
   @doc """
-  Whether `close/1` has not been called yet, or the application is starting. No workload call runs
+  Whether the application is starting, or a strict fence is not closed yet. No workload call runs
   then.
   """
   @spec starting?() :: boolean
-  def starting?, do: get(:needs) == nil or get(:boot_ends) == :infinity
+  def starting?, do: (strict?() and get(:needs) == nil) or get(:boot_ends) == :infinity
 
   defp booting?, do: get(:needs) == nil or now() < get(:boot_ends)
 
@@ -99,17 +115,19 @@ defmodule Netsplit.Fence do
   @spec permit([%{host: String.t(), port: non_neg_integer}]) :: :ok
   def permit(servers) do
     if installed?() do
-      for %{host: host} <- servers, do: put({:permitted, "look up #{host}"}, true)
+      for %{host: host} <- servers, do: put({:passed, "look up #{host}"}, true)
 
-      for server <- servers,
-          target <- Network.targets(server),
-          do: put({:permitted, target}, true)
+      for address <- Enum.flat_map(servers, &Network.addresses/1),
+          do: put({:server, address}, true)
     end
 
     :ok
   end
 
-  @doc "Exempts the calling process from the fence. For the lab's own processes."
+  @spec server?(term) :: boolean
+  def server?(address), do: get({:server, address}) == true
+
+  @doc "Lets the calling process access this machine. For the lab's own processes."
   @spec exempt_process() :: term
   def exempt_process, do: Process.put(__MODULE__, :exempt)
 
@@ -128,48 +146,61 @@ defmodule Netsplit.Fence do
   @spec exempt?() :: boolean
   def exempt?, do: Process.get(__MODULE__) == :exempt
 
-  @doc "Decides on an access, and reports refusals. `:boot` means allowed only as part of a boot."
-  @spec admit(target, boolean) :: :permitted | :boot | :refused
-  def admit(target, local?) do
+  @doc """
+  The strict fence's decision on an access. `:boot` means allowed only as part of a boot. A refusal
+  is reported as by `block/2`.
+  """
+  @spec admit(target, map) :: :permitted | :boot | :refused
+  def admit(target, details \\ %{}) do
     needs = get(:needs)
 
     cond do
-      exempt?() or permitted?(target) ->
+      not strict?() or exempt?() or permitted?(target) ->
         :permitted
 
-      needs == nil and local? ->
+      needs == nil ->
         report_need(target, increment({:used, target}))
         :boot
 
-      needs != nil and booting?() and increment({:used, target}) <= Map.get(needs, target, 0) ->
+      booting?() and increment({:used, target}) <= Map.get(needs, target, 0) ->
         :boot
 
       true ->
-        block(target)
+        block(target, details)
     end
   end
 
-  @doc "Whether the target is permitted, or a function named by `--explore-with` is being tried."
+  @doc "Whether the strict fence is open for the target, as it is for `--explore-with`."
   @spec permitted?(target) :: boolean
   def permitted?(target) do
     passing? = get(:trial) == :passing and not booting?()
     if passing?, do: Control.emit(:fence_passed, target)
-    passing? or get({:permitted, target}) == true
+    passing? or get({:passed, target}) == true
   end
 
-  @spec block(target) :: :refused
-  def block(target) do
+  @doc "Reports a blocked access, with `details` of `BlockedAccess` in `lab/history/fence.ts`."
+  @spec block(target, map) :: :refused
+  def block(target, details \\ %{}) do
     if get(:trial) == :idle, do: put({:background, target}, true)
 
     unless get({:background, target}) || get(:needs) == nil,
       do: :ets.insert_new(__MODULE__, {:met, target})
 
-    if Suite.role() == :peer,
-      do: Suite.Channel.ask_tests({:blocked, target}),
-      else: Control.emit(:fence_met, %{target: target, isBoot: starting?()})
+    # A harmless access is reported once, since metrics may be sent thousands of times a second.
+    if details[:harmless] == nil or :ets.insert_new(__MODULE__, {{:noted, target}, true}) do
+      access = Map.merge(details, %{target: target, isBoot: starting?(), from: Caller.place()})
+      Control.emit(:fence_met, Map.reject(access, &(elem(&1, 1) == nil)))
+    end
 
     :refused
   end
+
+  @doc "Records a datagram socket whose destination is blocked."
+  @spec mute(term) :: true
+  def mute(socket), do: put({:muted, socket}, true)
+
+  @spec muted?(term) :: boolean
+  def muted?(socket), do: get({:muted, socket}) == true
 
   @doc "Records a socket or program port opened during a boot, for `may_send?/1`."
   @spec track_boot_socket(term, target) :: true

@@ -96,21 +96,25 @@ defmodule Netsplit.Files do
     # Keep dependency paths in the mirror: an external program cannot trigger copying on demand.
     others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
     paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
-    redirected = &(&1 |> redirect_if_path() |> redirect_paths_in())
+    redirect = &redirect_if_path/1
+    redirected = &(&1 |> redirect.() |> map_paths_in(layout().guarded, redirect))
     mirrored = &String.replace(redirected.(&1), mirror_directories(), mirror)
     own = &if(is_binary(&1), do: Regex.replace(paths, mirrored.(&1), fn _ -> tree end), else: &1)
     options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
     original.(own.(command), Enum.map(arguments, own), options)
   end
 
-  # Redirects the paths inside an argument, as in `--out=PATH`, `-oPATH` or a shell's command.
-  # The guarded directories are spelled out, since their names may contain a delimiter.
-  defp redirect_paths_in(text) do
-    known = Enum.sort_by(layout().guarded, &byte_size/1, :desc)
+  @doc """
+  Maps the absolute paths inside an argument, as in `--out=PATH`, `-oPATH` or a shell's command.
+  Paths that start with one of `known` are found even if that contains a delimiter.
+  """
+  @spec map_paths_in(String.t(), [Path.t()], (Path.t() -> Path.t())) :: String.t()
+  def map_paths_in(text, known, map) do
+    known = Enum.sort_by(known, &byte_size/1, :desc)
     start = Enum.map_join(known, &(Regex.escape(&1) <> "|")) <> "/(?!/)"
     before = "(?:^|[#{@delimiters}=@])(?:-[a-zA-Z]|file://)?"
     pattern = Regex.compile!("(#{before})((?:#{start})[^#{@delimiters}]*)")
-    Regex.replace(pattern, text, fn _, prefix, path -> prefix <> redirect_if_path(path) end)
+    Regex.replace(pattern, text, fn _, prefix, path -> prefix <> map.(path) end)
   end
 
   # If the string is the real path of one of the user's files, returns the path of its copy.

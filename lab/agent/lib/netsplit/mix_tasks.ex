@@ -74,6 +74,7 @@ defmodule Mix.Tasks.Netsplit.Test do
   @spec run([String.t()]) :: :ok
   def run(_) do
     Process.register(self(), __MODULE__)
+    Netsplit.Control.pause(:mix_paused, :started)
     Mix.Task.run("app.config", [])
     Netsplit.Control.pause(:mix_paused, :loaded)
     if Mix.Project.umbrella?(), do: seed()
@@ -81,7 +82,7 @@ defmodule Mix.Tasks.Netsplit.Test do
     Netsplit.Control.pause(:mix_paused, :tested)
   end
 
-  @doc "Sets the arguments of `mix test`, during the first pause."
+  @doc "Sets the arguments of `mix test`, during the pause `:loaded`."
   @spec put_arguments(%{arguments: [String.t()], seeds: [map]}) :: nil
   def put_arguments(plan) do
     :persistent_term.put(__MODULE__, plan)

@@ -8,9 +8,8 @@ defmodule Netsplit.Steps do
   alias Netsplit.Steps.{State, Suite}
 
   @doc "Sets up node a before the application starts. Returns the result of `Program.install/0`."
-  @spec install(%{directory: Path.t(), temporary: Path.t()}) :: map
-  def install(%{directory: directory, temporary: temporary}) do
-    System.put_env("TMPDIR", temporary)
+  @spec install(%{directory: Path.t()}) :: map
+  def install(%{directory: directory}) do
     Netsplit.Record.Log.start(directory)
     prepare_node()
     Suite.install()

@@ -54,7 +54,7 @@ test('the skill and both review prompts take the change unless files are named, 
 
 test('a copied prompt has the whole method, and the prompt file for a design says how to elect a leader', () => {
   for (const name of ['investigate', 'review', 'design'] as const)
-    assert.match(editorPromptOf(name, '', false), /^## Method$.*--offline.*^## Fix$/ms, name);
+    assert.match(editorPromptOf(name, '', false), /^## Method$.*--allow-host.*^## Fix$/ms, name);
   const files = new Map(promptFiles());
   assert.match(files.get('netsplit-design.prompt.md') ?? '', /fencing token/);
   assert.doesNotMatch(files.get('netsplit-review.prompt.md') ?? '', /^## Fix$/m);

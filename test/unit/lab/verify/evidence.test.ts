@@ -24,7 +24,8 @@ const suite = (all: Record<string, boolean>, more: Partial<SuiteResult> = {}): S
 const judgeTests = (before: SuiteResult, after: SuiteResult) =>
   judge({ before: { checks: [failed], tests: before }, after: { checks: [passed], tests: after } });
 const mixed = { buys: true, broken: false };
-const curl = { blocked: ['run curl'] };
+const blockedAt = (host: string) => ({ blocked: [{ target: `connect to ${host}`, host }] });
+const curl = blockedAt('pay.test:443');
 
 const cases: readonly (readonly [string, SuiteResult, SuiteResult, RegExp])[] = [
   ['the same results', suite(mixed), suite(mixed), /^Fixed/],
@@ -35,10 +36,10 @@ const cases: readonly (readonly [string, SuiteResult, SuiteResult, RegExp])[] = 
   ['a new test that fails', suite(mixed), suite({ buys: true, added: false }), /^Not fixed/],
   ['an aborted suite', suite(mixed), suite({}, { error: 'mix test stops' }), /^Worse/],
   ['a suite that the fence aborts', suite(mixed), suite({}, { error: 'mix test stops', ...curl }), /^Inconclusive: mix test stops/],
-  ['a newly blocked test', suite(mixed), suite({ buys: false }, curl), /^Inconclusive: `--offline` may have broken 1 test\.$/],
-  ['a test blocked in both versions', suite(mixed, curl), suite(mixed, curl), /^Inconclusive: `--offline`/],
+  ['a newly blocked test', suite(mixed), suite({ buys: false }, curl), /^Inconclusive: the fence may have broken 1 test\.$/],
+  ['a test blocked in both versions', suite(mixed, curl), suite(mixed, curl), /^Inconclusive: the fence/],
   ['a broken test beside a blocked one', suite(mixed, curl), suite({ buys: false, broken: false }, curl), /^Worse/],
-  ['a block of a made-up name', suite(mixed, { blocked: ['node_7'] }), suite({ buys: false }, { blocked: ['node_42'] }), /^Worse/],
+  ['a block of a made-up name', suite(mixed, blockedAt('node_7')), suite({ buys: false }, blockedAt('node_42')), /^Worse/],
   ['a test that also fails unblocked', suite(mixed), suite({ buys: false }, { ...curl, failedUnblocked: ['Shop buys'] }), /^Worse/],
   ['a block that breaks no test', suite({ buys: true }, curl), suite({ buys: true }, curl), /^Fixed/],
   ['a suite that always failed', suite({ buys: false }), suite({ buys: false }), /^Inconclusive: every test fails/],

@@ -1,13 +1,14 @@
 defmodule Netsplit.Fence.Disk do
   @moduledoc """
-  The file part of the fence: the first write to a path outside the node's copy of the project
-  diverts that path into the copy.
+  The file part of the fence: a write to a path outside the lab's folders, and every later access
+  to that path, goes to `Netsplit.Fence.Overlay`.
 
-  Later reads are diverted too, and the `journal` file preserves this across restarts. The write
-  is reported as blocked, except on paths that a boot, DETS or Mnesia has written.
+  The strict fence also reports the write as blocked, except on paths that a boot, DETS or Mnesia
+  has written.
   """
 
   alias Netsplit.{Fence, Files}
+  alias Netsplit.Fence.Overlay
   alias Netsplit.Files.Copy
 
   # How each function accesses its leading path arguments. `:name` and `:read_name` act on a
@@ -38,34 +39,56 @@ defmodule Netsplit.Fence.Disk do
   @spec intercepted_functions() :: [atom]
   def intercepted_functions, do: Map.keys(@path_access)
 
-  @doc """
-  Creates the table of diverted paths. The caller owns it, so it must live as long as the VM.
-  """
-  @spec start(%{writable: [Path.t()], journal: Path.t()}) :: term
-  def start(%{writable: writable, journal: journal}) do
-    :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
-    :persistent_term.put(__MODULE__, {Enum.map(writable, &resolve_path(&1, true)), journal})
-
-    with {:ok, entries} <- :prim_file.read_file(journal) do
-      for <<size::32, encoded::binary-size(size) <- entries>> do
-        {path, _} = entry = :erlang.binary_to_term(encoded)
-        :ets.insert(__MODULE__, entry)
-        Copy.mark_fetched(path)
-      end
-    end
+  @spec start(%{:writable => [Path.t()], :outside => Path.t(), atom => term}) :: :ok
+  def start(%{writable: writable, outside: outside}) do
+    Overlay.start(outside)
+    :persistent_term.put(__MODULE__, Enum.map(writable, &resolve_path(&1, true)))
   end
 
   @spec call(:prim_file, atom, [term]) :: term
+  def call(:prim_file, name, [path]) when name in [:list_dir, :list_dir_all] do
+    case Overlay.refresh() && outside_path(path, true) do
+      real when is_binary(real) -> list(real, name)
+      _ -> apply(:prim_file, name, [path])
+    end
+  end
+
   def call(:prim_file, name, arguments) do
     uses = if read_only_open?(name, arguments), do: [:read], else: @path_access[name]
     {paths, rest} = Enum.split(arguments, length(uses))
     led = for {use, path} <- Enum.zip(uses, paths), do: route_path(use, path, name)
-    result = apply(:prim_file, name, led ++ rest)
-
-    if name in [:list_dir, :list_dir_all],
-      do: merge_listing(result, hd(paths), name),
-      else: result
+    Enum.find(led, &match?({:error, _}, &1)) || apply(:prim_file, name, led ++ rest)
   end
+
+  defp list(path, function) do
+    if Overlay.diverted?(path),
+      do: apply(:prim_file, function, [Overlay.in_copy(path)]),
+      else: Overlay.list(path, function)
+  end
+
+  @doc "Replaces the diverted paths in a program's argument or command with those of their copies."
+  @spec for_program(word) :: word when word: term
+  def for_program(word) do
+    with true <- Overlay.refresh(),
+         text when is_binary(text) <- path_to_string(word),
+         known = Enum.filter(Overlay.diverted_paths(), &String.contains?(text, &1)),
+         led when led != text <- Files.map_paths_in(text, known, &route_path(:read, &1, :open)) do
+      if is_binary(word), do: led, else: String.to_charlist(led)
+    else
+      _ -> word
+    end
+  end
+
+  @doc "Where to create a Unix socket."
+  @spec path_to_create(Path.t()) :: Path.t()
+  def path_to_create(path), do: route_path(:name, path, :bind)
+
+  @doc "Where to reach a Unix socket: in the copy, if a VM of the lab has created it there."
+  @spec socket_path(Path.t()) :: Path.t()
+  def socket_path(path), do: route_path(:read, path, :connect)
+
+  @spec in_lab?(Path.t()) :: boolean
+  def in_lab?(path), do: Files.within?(resolve_path(path, true), :persistent_term.get(__MODULE__))
 
   defp read_only_open?(:open, [_, modes]),
     do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
@@ -75,54 +98,68 @@ defmodule Netsplit.Fence.Disk do
   defp route_path(:text, name, _function), do: name
 
   defp route_path(use, name, _function) when use in [:read, :read_name] do
-    with true <- :ets.info(__MODULE__, :size) > 0,
+    with true <- Overlay.refresh(),
          path when path != nil <- resolve_path(name, use == :read),
-         true <- diverted?(path),
-         do: path_in_copy(path),
+         true <- Overlay.diverted?(path),
+         do: Overlay.in_copy(path),
          else: (_ -> name)
   end
 
   defp route_path(use, name, function) do
-    {writable, _} = :persistent_term.get(__MODULE__)
-    path = resolve_path(name, use == :write)
+    Overlay.refresh()
+    path = path_to_string(name) not in @devices && outside_path(name, use == :write)
+    if path, do: divert(path, function), else: name
+  end
+
+  defp outside_path(name, follow?) do
+    path = resolve_path(name, follow?)
+    if path && not Files.within?(path, :persistent_term.get(__MODULE__)), do: path
+  end
+
+  # Returns the path to use, or the error of the operation.
+  defp divert(path, function) do
+    found = Copy.stat(Overlay.locate(path))
+    real_directory? = match?(%{type: :directory}, found) and not Overlay.diverted?(path)
 
     cond do
-      path == nil or path_to_string(name) in @devices or Files.within?(path, writable) -> name
-      function == :make_dir and not diverted?(path) and Copy.stat(path) != nil -> name
-      true -> divert(path, function) || name
+      function == :make_dir and found != nil ->
+        {:error, :eexist}
+
+      function in [:delete, :del_dir] and found == nil ->
+        {:error, :enoent}
+
+      not real_directory? or function == :rename or empty_removal?(path, function) ->
+        expected? = report(path, function)
+
+        if Overlay.ensure_directory(Path.dirname(path)) do
+          Overlay.copy_up(path, function not in [:delete, :write_file])
+          Overlay.record(path, expected?)
+        end
+
+        Overlay.in_copy(path)
+
+      function == :del_dir ->
+        {:error, :eexist}
+
+      # Any other operation on a directory fails, or changes only its mode or times.
+      true ->
+        tap(Overlay.in_copy(path), fn _ -> Overlay.ensure_directory(path) end)
     end
   end
 
-  defp divert(path, function) do
+  defp empty_removal?(path, function),
+    do: function == :del_dir and Overlay.list(path, :list_dir_all) == {:ok, []}
+
+  # Returns whether the write is expected, so that the next one to this path is too.
+  defp report(path, function) do
     target = "write in #{Path.dirname(path)}"
-    known = :ets.lookup(__MODULE__, path)
-    expected? = known == [{path, true}] or Fence.starting?() or dets_or_mnesia?(path)
 
-    if expected? or not Fence.permitted?(target) do
-      # Do not report these: a new directory holds no data, and DETS deletes a file before
-      # creating it.
-      empty? =
-        function == :make_dir or (function == :delete and Copy.stat(path_in_copy(path)) == nil)
+    expected? =
+      not Fence.strict?() or Overlay.expected?(path) or Fence.starting?() or dets_or_mnesia?(path)
 
-      unless expected? or empty?, do: Fence.block(target)
-
-      tap(path_in_copy(path), fn _ ->
-        if known != [{path, expected?}], do: record_diversion({path, expected?})
-      end)
-    else
-      # A permitted write needs its real directory, which a boot may have created only in the
-      # copy.
-      if diverted?(Path.dirname(path)), do: make_directories(Path.dirname(path))
-      :ets.delete(__MODULE__, path)
-      nil
-    end
-  end
-
-  defp make_directories(path) do
-    with {:error, :enoent} <- :prim_file.make_dir(path) do
-      make_directories(Path.dirname(path))
-      :prim_file.make_dir(path)
-    end
+    # A new directory holds no data.
+    unless expected? or Fence.permitted?(target) or function == :make_dir, do: Fence.block(target)
+    expected?
   end
 
   defp dets_or_mnesia?(path) do
@@ -133,52 +170,12 @@ defmodule Netsplit.Fence.Disk do
     end
   end
 
-  defp record_diversion(entry) do
-    {_, journal} = :persistent_term.get(__MODULE__)
-    :ets.insert(__MODULE__, entry)
-    encoded = :erlang.term_to_binary(entry)
-
-    with {:ok, file} <- :prim_file.open(journal, [:append, :binary]) do
-      :prim_file.write(file, <<byte_size(encoded)::32, encoded::binary>>)
-      :prim_file.close(file)
-    end
-  end
-
-  defp diverted?("/"), do: false
-  defp diverted?(path), do: :ets.member(__MODULE__, path) or diverted?(Path.dirname(path))
-
-  defp path_in_copy(path) do
-    Copy.fetch(path)
-    Files.layout().tree <> path
-  end
-
-  # Merges a directory's real entries with those that were diverted into the copy.
-  defp merge_listing({:ok, names} = result, name, function) do
-    {writable, _} = :persistent_term.get(__MODULE__)
-
-    with true <- :ets.info(__MODULE__, :size) > 0,
-         path when path != nil <- resolve_path(name, true),
-         false <- Files.within?(path, writable) do
-      others =
-        for folder <- [path, Files.layout().tree <> path],
-            {:ok, entries} <- [apply(:prim_file, function, [folder])],
-            entry <- entries,
-            do: entry
-
-      exists? =
-        &(Copy.stat(route_path(:read_name, Path.join(path, path_to_string(&1)), function)) != nil)
-
-      {:ok, Enum.filter(Enum.uniq(names ++ others), exists?)}
-    else
-      _ -> result
-    end
-  end
-
-  defp merge_listing(error, _name, _function), do: error
-
-  # Returns the absolute path with symlinks resolved (the last only if `follow?`), or nil if
-  # `name` is not a file name.
-  defp resolve_path(name, follow?) do
+  @doc """
+  Returns the absolute path with symlinks resolved (the last only if `follow?`), or nil if `name`
+  is not a file name.
+  """
+  @spec resolve_path(term, boolean) :: Path.t() | nil
+  def resolve_path(name, follow?) do
     with text when is_binary(text) and text != "" <- path_to_string(name),
          {:ok, directory} <- :prim_file.get_cwd() do
       resolve_segments(
@@ -204,9 +201,8 @@ defmodule Netsplit.Fence.Disk do
 
   defp resolve_segments(at, [name | names], follow?, links) do
     next = Path.join(at, name)
-    stored = if diverted?(next), do: path_in_copy(next), else: next
 
-    case links > 0 and :prim_file.read_link_all(stored) do
+    case links > 0 and :prim_file.read_link_all(Overlay.locate(next)) do
       {:ok, link} ->
         resolve_segments(
           "/",

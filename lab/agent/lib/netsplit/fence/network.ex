@@ -5,9 +5,7 @@ defmodule Netsplit.Fence.Network do
   """
 
   alias Netsplit.Fence
-  alias Netsplit.Fence.Suite
-
-  @type address :: {:inet.ip_address(), :inet.port_number()} | {:local, binary}
+  alias Netsplit.Fence.{Disk, Hosts, Listeners}
 
   @spec call(module, atom, [term]) :: term
   def call(:inet_gethost_native, name, [host | _] = arguments) do
@@ -18,79 +16,133 @@ defmodule Netsplit.Fence.Network do
       not is_list(text) or text in [~c"localhost", own] or
         match?({:ok, _}, :inet.parse_address(text))
 
-    # Treat the lookup as local: only the resolved address shows whether the name is this machine.
-    if known? or Fence.admit("look up #{text}", true) != :refused,
-      do: apply(:inet_gethost_native, name, arguments),
-      else: {:error, :notfound}
+    if known? or Fence.admit("look up #{text}") != :refused do
+      with {:ok, {:hostent, _, _, _, _, ips}} = found when not known? <-
+             apply(:inet_gethost_native, name, arguments),
+           do: tap(found, fn _ -> Hosts.remember("#{text}", ips) end)
+    else
+      {:error, :notfound}
+    end
   end
 
-  # A boot server takes a fixed port, which two suites cannot share. Fenced peers do not use it.
-  def call(:prim_inet, :bind, [socket, address, port]) do
-    unused? = Suite.role() && match?({:erl_boot_server, _, _}, Process.get(:"$initial_call"))
-    :prim_inet.bind(socket, address, if(unused?, do: 0, else: port))
-  end
-
-  def call(module, :listen, [socket | _] = arguments) do
-    result = apply(module, :listen, arguments)
-    if Suite.role(), do: Suite.Ports.remember(socket)
+  def call(module, :bind, [socket, address | rest]) do
+    result = apply(module, :bind, [socket, map_path(address, &Disk.path_to_create/1) | rest])
+    if type(socket) == :dgram, do: announce(socket)
     result
   end
 
-  def call(module, name, [socket | rest] = arguments),
-    do: refusal(module, name, socket, rest) || apply(module, name, arguments)
+  def call(module, :listen, [socket | _] = arguments) do
+    announce(socket)
+    apply(module, :listen, arguments)
+  end
 
+  def call(module, name, [socket | rest]) do
+    rest = Enum.map(rest, fn argument -> map_path(argument, &Disk.socket_path/1) end)
+    refusal(module, name, socket, rest) || apply(module, name, [socket | rest])
+  end
+
+  # A Unix socket is a file, unless its name is abstract.
+  defp map_path({:local, path}, map), do: {:local, map_file(path, map)}
+
+  defp map_path(%{family: :local, path: path} = address, map),
+    do: %{address | path: map_file(path, map)}
+
+  defp map_path(other, _map), do: other
+
+  defp map_file(path, map) do
+    case IO.chardata_to_string(path) do
+      <<first, _::binary>> = file when first != 0 -> map.(file)
+      _abstract -> path
+    end
+  end
+
+  defp announce(socket) do
+    {module, public} =
+      if is_port(socket), do: {:prim_inet, socket}, else: {:prim_socket, {:"$socket", socket}}
+
+    with false <- Hosts.machine_open?(),
+         {:ok, name} <- module.sockname(socket),
+         {_, _} = address <- normalize(name),
+         do: Listeners.add(public, type(socket), address)
+  end
+
+  defp type(socket) when is_port(socket),
+    do: if(Port.info(socket, :name) == {:name, ~c"udp_inet"}, do: :dgram, else: :stream)
+
+  defp type(socket), do: if(:prim_socket.info(socket).type == :dgram, do: :dgram, else: :stream)
+
+  # Returns the result of a blocked operation, or nil if it may go ahead.
   defp refusal(:prim_socket, :sendmmsg, socket, [messages | _]),
     do: Enum.find_value(messages, &refusal(:prim_socket, :sendmsg, socket, [&1]))
 
   defp refusal(module, name, socket, arguments) do
     case destinations(module, name, arguments) do
-      [] -> unless Fence.may_send?(socket), do: {:error, :eacces}
+      [] -> refusal_to_send(socket)
       addresses -> Enum.find_value(addresses, &refusal_at(socket, name, normalize(&1)))
     end
   end
 
+  defp refusal_to_send(socket) do
+    cond do
+      Fence.muted?(socket) -> :ok
+      Fence.may_send?(socket) -> nil
+      true -> {:error, :eacces}
+    end
+  end
+
   defp refusal_at(socket, name, address) do
-    ask? = Suite.role() != nil and not Fence.exempt?() and elem(describe_address(address), 1)
+    type = type(socket)
+    own? = Fence.server?(address) or (Fence.exempt?() and Hosts.local?(address))
 
-    case ask? && Suite.Ports.state(socket, address) do
-      :open -> nil
-      :closed -> {:error, if(elem(address, 0) == :local, do: :enoent, else: :econnrefused)}
-      _ -> unless admit?(socket, name, address), do: {:error, :eacces}
+    case if(own?,
+           do: :open,
+           else: admit(socket, name, address)
+         ) do
+      :open ->
+        nil
+
+      # Drop a datagram silently, as a network may: its sender expects no error.
+      _ when type == :dgram ->
+        tap(:ok, fn _ -> if name == :connect, do: Fence.mute(socket) end)
+
+      :closed ->
+        {:error, if(match?({:local, _}, address), do: :enoent, else: :econnrefused)}
+
+      :blocked ->
+        {:error, :eacces}
     end
   end
 
-  @doc "Returns the fence target for each address of the server."
-  @spec targets(%{host: String.t(), port: non_neg_integer}) :: [Fence.target()]
-  def targets(server),
-    do: for(address <- addresses(server), do: "connect to " <> elem(describe_address(address), 0))
+  defp admit(socket, name, address) do
+    type = type(socket)
+    verdict = Hosts.verdict(type, address)
+    host = Hosts.flag_value(address)
+    place = if match?({:local, _}, address), do: inspect(host), else: host
+    target = if type == :dgram, do: "send to #{place}", else: "connect to #{place}"
 
-  defp addresses(%{host: path, port: 0}), do: [{:local, path}]
+    harmless =
+      cond do
+        verdict == :closed -> :closed
+        Hosts.ignored?(address) -> :ignored
+        true -> if type == :dgram, do: :datagram
+      end
 
-  defp addresses(%{host: host, port: port}) do
-    name = String.to_charlist(host)
+    if verdict == :open do
+      strict = Fence.admit(target, %{harmless: harmless})
 
-    case :inet.parse_address(name) do
-      {:ok, ip} ->
-        [{ip, port}]
+      if strict == :boot and name not in [:sendto, :sendmsg],
+        do: Fence.track_boot_socket(socket, "send to " <> place)
 
-      {:error, _} ->
-        for family <- [:inet, :inet6],
-            {:ok, ips} <- [:inet.getaddrs(name, family)],
-            ip <- ips,
-            do: {ip, port}
+      if strict == :refused, do: :blocked, else: :open
+    else
+      tap(verdict, fn _ -> Fence.block(target, %{harmless: harmless, host: host}) end)
     end
   end
 
-  defp admit?(socket, name, address) do
-    {place, local?} = describe_address(address)
-    datagram? = name in [:sendto, :sendmsg]
-    verdict = Fence.admit(if(datagram?, do: "send to ", else: "connect to ") <> place, local?)
-
-    if verdict == :boot and not datagram?,
-      do: Fence.track_boot_socket(socket, "send to " <> place)
-
-    verdict != :refused
-  end
+  @doc "The addresses of a server. A Unix socket has port 0."
+  @spec addresses(%{host: String.t(), port: non_neg_integer}) :: [Hosts.address()]
+  def addresses(%{host: path, port: 0}), do: [{:local, path}]
+  def addresses(%{host: host, port: port}), do: for(ip <- Hosts.resolve(host), do: {ip, port})
 
   defp destinations(:prim_socket, :connect, [_ref, address]), do: [address]
   defp destinations(:prim_socket, :sendto, [_data, %{} = address | _]), do: [address]
@@ -107,38 +159,19 @@ defmodule Netsplit.Fence.Network do
 
   defp destinations(_module, _name, _arguments), do: []
 
-  @doc "Returns an address of either backend as an `t:address/0`, if it is of such a family."
-  @spec normalize(term) :: term
-  def normalize(%{path: path}), do: normalize({:local, path})
+  # Returns an address of either backend as a `t:Hosts.address/0`, if it is of such a family.
+  defp normalize(%{path: path}), do: normalize({:local, path})
 
-  def normalize(%{family: :inet6, addr: ip, port: port}) when ip in [:loopback, :any],
+  defp normalize(%{family: :inet6, addr: ip, port: port}) when ip in [:loopback, :any],
     do: {{0, 0, 0, 0, 0, 0, 0, 1}, port}
 
-  def normalize(%{addr: ip, port: port}), do: normalize({ip, port})
-  def normalize({:local, path}), do: {:local, IO.chardata_to_string(path)}
-  def normalize({family, {_, _} = address}) when is_atom(family), do: normalize(address)
-  def normalize({ip, port}) when ip in [:loopback, :any], do: {{127, 0, 0, 1}, port}
-  def normalize(address), do: address
+  defp normalize(%{addr: ip, port: port}), do: normalize({ip, port})
+  defp normalize({:local, path}), do: {:local, IO.chardata_to_string(path)}
+  defp normalize({family, {_, _} = address}) when is_atom(family), do: normalize(address)
+  defp normalize({ip, port}) when ip in [:loopback, :any], do: {{127, 0, 0, 1}, port}
 
-  defp describe_address({:local, path}), do: {inspect(path), true}
+  defp normalize({{0, 0, 0, 0, 0, 0xFFFF, _, _} = mapped, port}),
+    do: {:inet.ipv4_mapped_ipv6_address(mapped), port}
 
-  defp describe_address({ip, port}) when tuple_size(ip) in [4, 8] do
-    host = if tuple_size(ip) == 4, do: "#{:inet.ntoa(ip)}", else: "[#{:inet.ntoa(ip)}]"
-    {"#{host}:#{port}", local?(ip)}
-  end
-
-  defp describe_address(address), do: {inspect(address), false}
-
-  @doc "Whether the address is one of this machine."
-  @spec local?(:inet.ip_address()) :: boolean
-  def local?({127, _, _, _}), do: true
-  def local?({0, 0, 0, 0}), do: true
-  def local?({0, 0, 0, 0, 0, 0, 0, last}) when last in [0, 1], do: true
-
-  def local?(ip) do
-    case :inet.getifaddrs() do
-      {:ok, interfaces} -> Enum.any?(interfaces, fn {_, options} -> {:addr, ip} in options end)
-      {:error, _} -> false
-    end
-  end
+  defp normalize(address), do: address
 end

@@ -1,22 +1,32 @@
 defmodule Netsplit.Fence.Programs do
   @moduledoc """
-  The part of the fence at `:erlang.open_port/2`, which starts every program and driver.
+  The part of the fence at `:erlang.open_port/2`, which starts every program and driver. A program
+  cannot be fenced. It gets the paths of diverted files, and `Netsplit.Fence.Proxy`.
   """
 
-  alias Netsplit.Fence
-  alias Netsplit.Fence.Suite
+  alias Netsplit.{Fence, Patch}
+  alias Netsplit.Fence.{Disk, Proxy}
 
   # These drivers access nothing outside, or are checked by `Netsplit.Fence.Network`.
   @harmless_drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
 
+  @doc "Intercepts `:os.cmd`, which opens a shell first and only then sends it the command."
+  @spec install() :: :ok
+  def install, do: Patch.replace(:os, [cmd: 1, cmd: 2], {__MODULE__, :os})
+
+  @doc false
+  @spec os(:cmd, [term], function) :: charlist
+  def os(:cmd, [command | options], original),
+    do: apply(original, [Disk.for_program(command) | options])
+
   @doc "Checks a port operation. If blocked, returns the error reason for `:erlang` to raise."
   @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
   def call(:erts_internal, :open_port, [name, settings]) do
-    case admit(name, settings) do
+    case if(harmless?(name), do: :harmless, else: Fence.admit("run #{program_name(name)}")) do
+      :harmless -> :erts_internal.open_port(name, settings)
       :refused -> :eacces
-      :permitted -> :erts_internal.open_port(name, settings)
-      :boot -> track_boot_port(:erts_internal.open_port(name, settings), name)
-      {:ok, name, settings} -> :erts_internal.open_port(name, settings)
+      :permitted -> open_program(name, settings)
+      :boot -> track_boot_port(open_program(name, settings), name)
     end
   end
 
@@ -26,13 +36,21 @@ defmodule Netsplit.Fence.Programs do
       else: :badarg
   end
 
-  defp admit(name, settings) do
-    cond do
-      harmless?(name) -> :permitted
-      replaced = Suite.role() && Suite.Commands.replace(name, settings) -> replaced
-      true -> Fence.admit("run #{program_name(name)}", true)
-    end
+  defp open_program({kind, name}, settings) when kind in [:spawn, :spawn_executable] do
+    confined =
+      for setting <- :proplists.delete(:env, settings) do
+        case setting do
+          {:args, words} -> {:args, Enum.map(words, &Disk.for_program/1)}
+          {:cd, directory} -> {:cd, Disk.for_program(directory)}
+          other -> other
+        end
+      end
+
+    env = :proplists.get_value(:env, settings, []) ++ Proxy.environment()
+    :erts_internal.open_port({kind, Disk.for_program(name)}, [{:env, env} | confined])
   end
+
+  defp open_program(name, settings), do: :erts_internal.open_port(name, settings)
 
   defp track_boot_port(reply, name) when is_reference(reply),
     do: receive(do: ({^reply, result} -> track_boot_port(result, name)))

@@ -83,9 +83,13 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  # Copies through a temporary file, because another process may be copying or reading the target.
-  defp copy_file(source, target, stat) do
-    partial = "#{target}.#{:erlang.unique_integer([:positive])}"
+  @doc """
+  Copies a file unless the target exists, or the copy is `stale?` when it is complete. It goes
+  through a temporary file, because another process or VM may be copying or reading the target.
+  """
+  @spec copy_file(Path.t(), Path.t(), File.Stat.t(), (() -> boolean)) :: term
+  def copy_file(source, target, stat, stale? \\ fn -> false end) do
+    partial = "#{target}.#{:os.getpid()}.#{:erlang.unique_integer([:positive])}"
 
     with {:ok, from} <- :prim_file.open(source, [:read, :binary]),
          {:ok, to} <- :prim_file.open(partial, [:write, :binary]) do
@@ -93,7 +97,8 @@ defmodule Netsplit.Files.Copy do
       Enum.each([from, to], &:prim_file.close/1)
       info = File.Stat.to_record(%{stat(partial) | mode: stat.mode, mtime: stat.mtime})
       :prim_file.write_file_info(partial, info, time: :posix)
-      if stat(target), do: :prim_file.delete(partial), else: :prim_file.rename(partial, target)
+      unless stale?.(), do: :prim_file.make_link(partial, target)
+      :prim_file.delete(partial)
     end
   end
 

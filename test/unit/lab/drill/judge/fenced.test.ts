@@ -21,5 +21,13 @@ test("without a failure, a fence block is only a note, unless it blocks the scen
   const text = 'The application tried to run git, and the fence stopped it.';
   assert.deepEqual(discountFenceFailures(fenceBlockAt(15), 10, 20, passed), { ...passed, notes: [text] });
   assert.ok(discountFenceFailures(fenceBlockAt(15, true), 10, 20, passed).doubt?.startsWith(text));
-  assert.deepEqual(discountFenceFailures(fenceBlockAt(5, true), 10, 20, passed), passed);
+  assert.ok(discountFenceFailures(fenceBlockAt(5, true), 10, 20, passed).doubt?.startsWith(text));
+  assert.deepEqual(discountFenceFailures(fenceBlockAt(5), 10, 20, passed), passed);
+});
+
+test('a connection that was blocked earlier is noted in a later pass, with both flags', () => {
+  const events: DrillEvent[] = [{ type: 'fence', at: 5, node: 'a', target: 'connect to db:1', host: 'db:1', blocksCalls: false }];
+  const { doubt, notes } = discountFenceFailures(events, 10, 20, passed);
+  assert.equal(doubt, undefined);
+  assert.match(notes.join(), /--allow-host db:1\. .* --ignore-host db:1\.$/);
 });

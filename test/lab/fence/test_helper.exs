@@ -1,5 +1,0 @@
-{_, 0} = System.cmd("epmd", ["-daemon"])
-{:ok, _} = Node.start(:"tests@127.0.0.1")
-{:ok, _} = :erl_boot_server.start([{127, 0, 0, 1}])
-{:ok, _, _} = :peer.start(%{name: :early, host: ~c"127.0.0.1", wait_boot: :infinity})
-ExUnit.start(timeout: 240_000)
