@@ -4,7 +4,7 @@ import type { ExprInFile } from '../../../analysis/calls/references';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf, testOutcomesAt } from '../../../analysis/values/control-dependence';
 import { dependenciesInFileOf, dependsOn } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { isRepoCall } from './commits';
 import { fieldChecksBefore, readsField } from './row-checks';
@@ -50,10 +50,16 @@ function readsOnlyRow(file: FileFacts, read: Call, { sites, effects }: Step): bo
     e.kind === 'call' ? /join$|^preload$/.test(e.name) : ['join', 'left_join', 'preload'].some((key) => isAtom(e, key));
   const testsOtherStruct = ([site, home]: ExprInFile): boolean =>
     testsBefore([site, home]).some(
-      (test) => !(home === file && dependsOn(file, test, read)) && dependenciesInFileOf(home, test).some((e) => e.kind === 'field'),
+      (test) => !(home === file && dependsOn(file, test, read)) && dependenciesInFileOf(home, test).some((e) => mayBeOutdated(home, e)),
     );
   const reads = effects.filter(({ kind, isEarly }) => kind === 'reads' && isEarly);
   return reads.length === 1 && !dependenciesInFileOf(file, read).some(joins) && !sites.some(testsOtherStruct);
+}
+
+/** Whether `e` is a field that an insert may outdate, such as an association. A number that is compared, like a quantity, is not. */
+function mayBeOutdated(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  return e.kind === 'field' && !(parent?.kind === 'binary' && /^[<>]=?$/.test(parent.operator));
 }
 
 const otherwiseInserts = (step: Step): boolean =>
