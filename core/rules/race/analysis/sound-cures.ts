@@ -50,7 +50,9 @@ function readsOnlyRow(file: FileFacts, read: Call, { sites, effects }: Step): bo
     e.kind === 'call' ? /join$|^preload$/.test(e.name) : ['join', 'left_join', 'preload'].some((key) => isAtom(e, key));
   const testsOtherStruct = ([site, home]: ExprInFile): boolean =>
     testsBefore([site, home]).some(
-      (test) => !(home === file && dependsOn(file, test, read)) && dependenciesInFileOf(home, test).some((e) => mayBeOutdated(home, e)),
+      (test) =>
+        !(home === file && dependsOn(file, test, read)) &&
+        dependenciesInFileOf(home, test, isStoredValue).some((e) => mayBeOutdated(home, e)),
     );
   const reads = effects.filter(({ kind, isEarly }) => kind === 'reads' && isEarly);
   return reads.length === 1 && !dependenciesInFileOf(file, read).some(joins) && !sites.some(testsOtherStruct);
@@ -61,6 +63,9 @@ function mayBeOutdated(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   return e.kind === 'field' && !(parent?.kind === 'binary' && /^[<>]=?$/.test(parent.operator));
 }
+
+/** The value of a pair is data to store, as in `case create_sale(%{cashier_id: user.id})`, and decides nothing. */
+const isStoredValue = ({ kind }: Expr): boolean => kind === 'pair';
 
 const otherwiseInserts = (step: Step): boolean =>
   writesOf(step).filter(({ kind, isEarly }) => kind !== 'inserts' && (kind !== 'broadcasts' || isEarly)).length === 1;

@@ -179,6 +179,7 @@ test('beside an insert, only the read that is there gets a lock, and only if not
   const insert = 'Repo.insert!(%Shop.Claim{member_id: id})';
   assert.equal(curesOf(step('', insert)), 'lock');
   assert.equal(curesOf(step(insert)), 'lock');
+  assert.equal(curesOf(step('', '', 'def run(user), do: with({:ok, _} <- Repo.insert(%Shop.Sale{by: user.id}), do: grant(1))')), 'lock');
   assert.equal(curesOf(step('', insert, 'def run(line), do: if(line.quantity > 0, do: grant(line.id))')), 'lock');
   assert.equal(curesOf(step('', `${insert}\nRepo.all(Shop.Claim)`)), 'lock');
   assert.equal(curesOf(step('', '', `def run(id) do\ngrant(id)\n${insert}\nend`)), 'lock');
