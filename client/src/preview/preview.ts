@@ -1,5 +1,5 @@
 /** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
-import { commands, Disposable, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
+import { commands, Disposable, type TextEditor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
 import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
 import { showOutcome } from '../ui/outcome';
 import type { Outcome } from '../workspace/knowledge-base';
@@ -19,13 +19,15 @@ const applyCommand = 'netsplit.applyProposedChanges';
 
 /** The open preview. A new one replaces it. */
 let pending: { readonly proposal: Proposal; readonly shown: readonly FileState[]; readonly panel: WebviewPanel } | undefined;
+/** The editor that the open preview was started from. A page restores its own focus. */
+let origin: TextEditor | undefined;
 let latestProposal: Proposal | undefined;
 let undoListener: Disposable | undefined;
 
 export function registerPreview(): Disposable {
   return Disposable.from(
     commands.registerCommand(applyCommand, () => report(apply())),
-    commands.registerCommand('netsplit.discardProposedChanges', discard),
+    commands.registerCommand('netsplit.discardProposedChanges', discardAndReturn),
     new Disposable(discard),
     new Disposable(() => undoListener?.dispose()),
   );
@@ -46,12 +48,13 @@ async function open(proposal: Proposal): Promise<undefined> {
   const shown = await readFileStates(proposal.files);
   if (proposal !== latestProposal) return;
   refuseStale(staleFiles(shown), proposal);
+  origin = window.activeTextEditor;
   discard();
   const options = { enableScripts: true, enableFindWidget: true, localResourceRoots: [] };
   const panel = window.createWebviewPanel('netsplit.preview', previewTitle, ViewColumn.Active, options);
   const files = shown.map(({ uri, before, text }) => ({ path: workspace.asRelativePath(uri), before, text }));
   panel.webview.html = previewPage(proposal, files, crypto.randomUUID());
-  const listener = panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discard()));
+  const listener = panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discardAndReturn()));
   panel.onDidDispose(() => {
     listener.dispose();
     if (pending?.panel === panel) setPending(undefined);
@@ -66,6 +69,13 @@ function setPending(preview: typeof pending): void {
 
 function discard(): void {
   pending?.panel.dispose();
+}
+
+/** VS Code shows the editor behind a closed webview, but does not focus it. */
+async function discardAndReturn(): Promise<void> {
+  if (!pending) return;
+  discard();
+  if (origin && !origin.document.isClosed) await window.showTextDocument(origin.document, origin.viewColumn);
 }
 
 async function apply(): Promise<Outcome | undefined> {
