@@ -319,7 +319,7 @@ export class Lab {
     members: readonly string[],
     later = 0,
     previous?: PreviousVersion,
-    fence = this.newFence({ hasOwnFiles: true }),
+    fence = this.newFence(),
   ): Promise<NodeGroup> {
     const copies = await this.#copies(members.length + later, previous?.project);
     const copyOf = async ({ template, guard }: Isolation, former?: DatabaseCopy): Promise<DatabaseCopy> =>

@@ -112,7 +112,7 @@ export class Runner {
       ...(previous && { deploy: { commit: previous.commit, migrations: previous.migrations, alone: this.#alone } }),
       ...(spec.explored && { explored: spec.explored }),
       notes: traits.shared
-        ? [`The clusters ran one after the other, because they may share ${traits.shared}. The lab resets no real store between them.`]
+        ? [`The clusters ran one after the other, because they share ${traits.shared}. That was not reset between them.`]
         : [],
     };
     if (spec.script && !outline.script)
@@ -181,7 +181,7 @@ export class Runner {
     const { spec, previous } = this.drill;
     const isMadeUp = spec.explored !== undefined && !spec.write && !spec.put && !spec.observe && !spec.invariants?.length;
     const strict = spec.explored || this.lab.isOffline ? { passes: new Set(spec.passes), isMadeUp } : undefined;
-    const fence = this.lab.newFence({ strict, hasOwnFiles: true });
+    const fence = this.lab.newFence({ strict, hasOwnFiles: strict !== undefined });
     const written = [spec.setup, spec.write, spec.put, spec.observe, spec.script, spec.explored ? undefined : spec.calls?.length];
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const oldVersion = roll?.from === 'old' ? previous : undefined;
