@@ -1,13 +1,13 @@
 /** Whether a value is another one each time that a loop, or the handler of `:nodeup`, runs the code. */
 
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import { type Expr, tagOf } from '../../elixir/ir';
+import { calledName, type Expr, tagOf } from '../../elixir/ir';
 import { isOneOf } from '../../text/one-of';
 import type { Code } from '../summaries/project-code';
 import { type Binding, bindingOf } from '../values/bindings';
 import { dependenciesOf } from '../values/data-flow';
 import { parameterAt } from '../values/flow/backward';
-import { everything } from '../values/flow/parts';
+import { everything, withPath } from '../values/flow/parts';
 import { listGivenTo } from '../values/result-branches';
 import { defineFlow } from './flow';
 
@@ -46,6 +46,8 @@ const passedPerIteration = defineFlow<Repetition>('values passed per iteration',
     const binding = bindingOf(file, e);
     return binding && binding.source.from !== 'value' && repetitionInFunction(file, e);
   },
+  // Another server gives another reply.
+  besides: (_file, e) => (e.kind === 'call' && calledName(e) === 'GenServer.call' ? withPath([e.args[0]], [everything]) : []),
   // A loop has ended when its result is used.
   through: (_file, e) => (e.kind === 'for' || (e.kind === 'call' && isOneOf(e.module, 'Enum', 'Stream', 'Map')) ? [] : undefined),
 });
