@@ -61,6 +61,20 @@ export const parts: readonly PartKind[] = [
     found: [{ use: 'Ecto.Repo', when: ['Postgres', 'MyXQL', 'Tds'].map((name) => ({ given: 'adapter', is: `Ecto.Adapters.${name}` })) }],
     cases: [{ when: { given: 'read_only', is: 'true' }, note: 'Read-only: on a replica it can return stale rows.', isCaveat: true }],
   },
+  {
+    id: 'sqlite',
+    heading: 'SQLite databases',
+    purpose: 'database',
+    onlyInCluster: true,
+    partition: {
+      majority: 'Each machine has its own database file, with or without a partition.',
+      minority: 'The same.',
+      heal: 'Nothing is exchanged, unless a tool such as LiteFS replicates the file.',
+    },
+    glance: ['Uses its own file', 'Uses its own file', 'Nothing is exchanged'],
+    needs: ['Keep data that all nodes must see in a database server, or replicate the file.'],
+    found: [{ use: 'Ecto.Repo', when: ['Ecto.Adapters.SQLite3', 'Sqlite.Ecto2'].map((is) => ({ given: 'adapter', is })) }],
+  },
 ];
 
 export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: { version: '3.13', requirement: '~> 3.10' } };

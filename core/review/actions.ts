@@ -15,6 +15,7 @@ import { concernOf, isOwnProtocol, partsWithConcerns, staleCopies } from './conc
 import type { ReviewedCheck, ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { isBenchmark, isOutsideAppCode, labelOf, mainPlacesOf } from './labels';
 import { placeOf } from './points';
+import { hasSeveralReplicas, isStateOnOneNode } from './second-node';
 
 export interface Action {
   readonly title: string;
@@ -72,7 +73,11 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...parts.flatMap(({ consistency, findings }) => (consistency && consistency !== 'outside' ? findings : [])),
   ];
   const splitBrain = `Split brain: ${mayRunAlone(cluster) ? 'in a cluster, ' : ''}two nodes can lead, own or write at once.`;
-  const splits = withVerdict('bad', splitBrain, causes.filter((cause) => !isAboutMembership(cause)).flatMap(actionsForFinding));
+  const [local, contested] = [
+    causes.filter(isStateOnOneNode),
+    causes.filter((cause) => !isStateOnOneNode(cause) && !isAboutMembership(cause)),
+  ];
+  const splits = withVerdict('bad', splitBrain, contested.flatMap(actionsForFinding));
   // A missing RBAC role means nothing if the Kubernetes manifests are not in the repository.
   const hasManifests = facts.deployments.some(({ rows }) =>
     rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
@@ -82,6 +87,11 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   );
   const ofChecks = (wanted: CheckId) => checks.filter(({ id }) => id === wanted).flatMap(actionsForCheck);
   const ranked: readonly Priority[] = [
+    ...withVerdict(
+      'bad',
+      'Split brain: each node has its own processes for the same keys, even without a partition.',
+      local.flatMap(actionsForFinding),
+    ),
     ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
     ...withVerdict(
       'bad',
@@ -94,6 +104,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
       'As configured, the nodes can have different views of the cluster.',
       causes.filter(isAboutMembership).flatMap(actionsForFinding),
     ),
+    ...withVerdict('bad', 'Several replicas use SQLite, so each can have its own data.', actionsForSqlite(facts)),
     ...withVerdict('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
     ...withVerdict('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
     ...untold.flatMap(prioritiesForPerNodePart),
@@ -177,6 +188,15 @@ function actionsForMembersSetOnce(part: ReviewedPart): readonly Action[] {
   if (!part.membersSetOnce) return [];
   const why = `${labelOf(part)}: the members are the nodes that are connected at boot. Found nothing that updates them.`;
   return [{ ...membersSetOnceAdvice, why, at: part.membersSetOnce }];
+}
+
+function actionsForSqlite({ cluster, perNode }: ReviewFacts): readonly Action[] {
+  return (hasSeveralReplicas(cluster) ? perNode.sqlite : []).map(({ name, at }) => ({
+    title: 'Give the replicas one database',
+    why: `${name} uses SQLite, whose database is a file on one machine, and the deployment asks for several replicas.`,
+    fix: 'Unless the file is replicated, or is meant to differ between nodes, use a database server or run one replica.',
+    at,
+  }));
 }
 
 function actionsForLargeMesh({ cluster }: ReviewFacts): readonly Action[] {

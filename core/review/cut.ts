@@ -10,6 +10,7 @@ import type { ReviewedPart, ReviewFacts } from './facts';
 import { labelOf, mainPlacesOf } from './labels';
 import { withoutUnusedItems } from './parts';
 import { caveatOf } from './prose';
+import { hasSeveralReplicas } from './second-node';
 
 export interface PartitionTableRow {
   readonly label: string;
@@ -21,6 +22,8 @@ export interface PartitionTableRow {
 }
 
 export interface PartitionTable {
+  /** Whether the table belongs with the evidence, because nothing shows that the project can be partitioned. */
+  readonly isEvidence: boolean;
   readonly caption: string;
   readonly nodes: readonly [larger: number, smaller: number];
   readonly head: readonly string[];
@@ -32,9 +35,19 @@ export interface PartitionTable {
 /** The example cluster size, used if the files specify none. */
 const defaultNodeCount = 3;
 
-const isNodeLocalPart = ({ kind }: ReviewedPart): boolean => isOneOf(kind, 'ets', 'local-cache', 'local-rate-limit', 'node-events');
+const isNodeLocalPart = ({ kind }: ReviewedPart): boolean =>
+  isOneOf(kind, 'ets', 'local-cache', 'local-rate-limit', 'node-events', 'sqlite');
 
-export function partitionTableOf({ cluster, parts: all }: ReviewFacts): PartitionTable {
+/** Whether an application has this part on a single node too, as nearly every Phoenix application has PubSub and a Repo. */
+const isOrdinaryPart = (part: ReviewedPart): boolean =>
+  isNodeLocalPart(part) || part.consistency === 'outside' || isOneOf(part.kind, 'pubsub', 'tracker', 'oban', 'quantum', 'writing-timer');
+
+type PartsInCluster = Pick<ReviewFacts, 'cluster' | 'parts'>;
+
+export const showsPartition = ({ cluster, parts }: PartsInCluster): boolean =>
+  !mayRunAlone(cluster) || hasSeveralReplicas(cluster) || !parts.flatMap(withoutUnusedItems).every(isOrdinaryPart);
+
+export function partitionTableOf({ cluster, parts: all }: PartsInCluster): PartitionTable {
   const { scale } = cluster;
   const known = scale && scale.most > 1 && !scale.isOpen && scale.least === scale.most ? scale : undefined;
   const count = known?.most ?? Math.max(scale?.least ?? 0, scale?.most === 2 && !scale.isOpen ? 2 : defaultNodeCount);
@@ -45,6 +58,7 @@ export function partitionTableOf({ cluster, parts: all }: ReviewFacts): Partitio
   // Trackers replicate over PubSub. If PubSub has a custom adapter, which may bypass the partition, they get that adapter's cells.
   const adapter = parts.find(({ kind }) => kind === 'pubsub-adapter');
   return {
+    isEvidence: !showsPartition({ cluster, parts: all }),
     caption: `${premise}${known ? scaleText(known) : `e.g. ${count} nodes`}, cut ${larger} | ${count - larger}`,
     nodes: [larger, count - larger],
     head: ['Component', ...(isEven ? ['One side', 'Other side'] : ['Majority side', 'Minority side']), 'Afterwards'],

@@ -42,6 +42,7 @@ export function documentOf(review: Review): ReviewDocument {
     title: `Cluster review: ${backtickedName(project.name)}`,
     verdict: review.verdict,
     actions: review.actions,
+    ...(review.secondNode && { secondNode: review.secondNode }),
     cut: partitionTableOf(review),
     answers: [...answers, ...checksAnswer(review), scopeAnswer(scope), ...uncheckedAnswer(unchecked)],
     deployments,

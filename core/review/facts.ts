@@ -132,11 +132,33 @@ export interface ReviewFacts {
   readonly clusterFindings: readonly ReviewFinding[];
   /** Findings that belong to neither the cluster nor a part, such as those on clocks and lost updates. */
   readonly otherFindings: readonly ReviewFinding[];
+  readonly perNode: PerNodeFacts;
   readonly scope: Scope;
   /** The files to read for bugs that no rule finds, the most promising first. */
   readonly readingList: readonly FileToRead[];
   /** The files that were not fully analysed. Absent if there are none. */
   readonly unchecked?: readonly UncheckedFile[];
+}
+
+/** What each node has for itself, in production. `formation` and `written` are empty unless the project may run alone. */
+export interface PerNodeFacts {
+  readonly sqlite: readonly NamedPlace[];
+  /** What the nodes lack to find each other. */
+  readonly formation: readonly { readonly text: string; readonly at?: readonly FileLine[] }[];
+  readonly written: readonly WrittenStore[];
+  readonly timers: readonly NamedPlace[];
+}
+
+/** `name` is for display, with code in backticks. */
+export interface NamedPlace {
+  readonly name: string;
+  readonly at: FileLine;
+}
+
+/** A named server or an ETS table, with one of the requests that write to it. */
+export interface WrittenStore extends NamedPlace {
+  readonly kind: 'server' | 'table';
+  readonly requestAt: FileLine;
 }
 
 export interface FileToRead {

@@ -7,6 +7,7 @@ import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
 import { nodeLocalLead, readingListLead, readingListTitle } from './prose';
+import { type SecondNode, secondNodeTitle } from './second-node';
 
 type ShowPlace = (spot: FileLine) => string;
 
@@ -23,20 +24,11 @@ export function reviewMarkdown(
   terminalRows?: (cut: PartitionTable) => readonly string[],
 ): string {
   const { title, cut, answers } = document;
-  const others = cut.others.map(({ label }) => label).join(', ');
   return joinLines([
     `# ${proseMarkdown(title)}`,
     '',
     ...(terminalRows ? [] : verdictAndActionLines(document, place)),
-    ...(cut.rows.length > 0
-      ? [
-          `## In a partition: ${cut.caption}`,
-          '',
-          ...(terminalRows?.(cut) ?? cutTable(cut, place)),
-          ...bullets(cut.rows.flatMap(({ caveats }) => caveats.map(proseMarkdown))),
-        ]
-      : []),
-    ...(others ? [`${nodeLocalLead}: ${proseMarkdown(others)}.`, ''] : []),
+    ...(whole || !cut.isEvidence ? partitionLines(cut, terminalRows?.(cut) ?? cutTable(cut, place)) : []),
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
     ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.', '']),
     ...(terminalRows ? ['## Verdict', '', ...verdictAndActionLines(document, place)] : []),
@@ -67,7 +59,7 @@ function readingListLines({ readingList = [] }: ReviewDocument): readonly string
   ];
 }
 
-function verdictAndActionLines({ verdict, actions }: ReviewDocument, place: ShowPlace): readonly string[] {
+function verdictAndActionLines({ verdict, actions, secondNode }: ReviewDocument, place: ShowPlace): readonly string[] {
   const item = ({ title, why, fix, command, at, rule }: Action): string =>
     [
       `**${proseMarkdown(title)}** (${place(at)})${rule ? ` ${codeSpan(rule)}` : ''}`,
@@ -75,7 +67,25 @@ function verdictAndActionLines({ verdict, actions }: ReviewDocument, place: Show
       proseMarkdown(fix),
       ...(command ? [codeSpan(command)] : []),
     ].join('\n   ');
-  return [`**${proseMarkdown(verdict.text)}**`, '', ...(actions.length > 0 ? ['## Do first', '', ...numberedList(actions.map(item))] : [])];
+  return [
+    `**${proseMarkdown(verdict.text)}**`,
+    '',
+    ...(actions.length > 0 ? ['## Do first', '', ...numberedList(actions.map(item))] : []),
+    ...(secondNode ? secondNodeLines(secondNode, place) : []),
+  ];
+}
+
+function secondNodeLines({ summary, points }: SecondNode, place: ShowPlace): readonly string[] {
+  const list = bullets(points.map((point) => pointLine(point, place, false)));
+  return [`## ${secondNodeTitle}`, '', ...list, proseMarkdown(summary), ''];
+}
+
+function partitionLines({ caption, rows, others }: PartitionTable, drawn: readonly string[]): readonly string[] {
+  const caveats = bullets(rows.flatMap((row) => row.caveats.map(proseMarkdown)));
+  return [
+    ...(rows.length > 0 ? [`## In a partition: ${caption}`, '', ...drawn, ...caveats] : []),
+    ...(others.length > 0 ? [`${nodeLocalLead}: ${proseMarkdown(others.map(({ label }) => label).join(', '))}.`, ''] : []),
+  ];
 }
 
 function cutTable({ head, rows }: PartitionTable, place: ShowPlace): readonly string[] {

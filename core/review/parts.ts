@@ -5,6 +5,7 @@ import { kindsWithDerivedPatterns, partKinds } from '../libraries/kinds';
 import { type PartKind, partPurposes } from '../libraries/part';
 import { localStoreCommentAt } from '../lint/local-on-purpose';
 import { anyConditionHolds, definerOf, fillTemplate, findParts, type Part } from '../project/parts';
+import { isOneOf } from '../text/one-of';
 import { contains, type Place } from '../text/positions';
 import { lowercaseFirst } from '../text/words';
 import type { AnalysedProject, FileLine } from './analysed-project';
@@ -66,7 +67,7 @@ export function componentsOf(
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;
     const unusedOf = (part: Part): UnusedReason | undefined => {
-      if (part.kind.id === 'repo' && isNeverStarted(part, readings)) return 'not started';
+      if (isOneOf(part.kind.id, 'repo', 'sqlite') && isNeverStarted(part, readings)) return 'not started';
       const unused = whyCodeIsUnused(part, reading, part.trace.use ?? part.trace.child);
       return unused !== 'not in production' && !mayUse(part.kind) && isOnlyStarted(part, reading, readings) ? 'only started' : unused;
     };

@@ -14,15 +14,20 @@ import { isOneOf } from '../text/one-of';
 import type { Place, Range } from '../text/positions';
 import { type AnalysedProject, createLineLocator, type FileLine } from './analysed-project';
 import { type Conclusions, conclusionsOf } from './answers';
+import { mayRunAlone } from './answers/clustering';
 import { clusterOf } from './cluster';
+import { searchWithinBudget } from './custom/index';
+import { writingTimer } from './custom/timers';
 import type { ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
 import { breaksOnlyRemoteShell, checksOf, deploymentsOf } from './formation';
+import { formationGapsOf } from './formation-gaps';
 import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { sortBySeverity } from './points';
 import { readingListOf, withActionsFirst } from './reading-list';
 import { scopeOf } from './scope';
 import { wrappingDependenciesOf } from './wrapped';
+import { writtenStoresOf } from './written-state';
 
 /** A finding with the path of its file. */
 export interface ProjectFinding {
@@ -57,7 +62,7 @@ export interface ReviewInput {
   textOf(path: string): string | undefined;
 }
 
-export interface Review extends ReviewFacts, Conclusions {
+export interface Review extends Omit<ReviewFacts, 'perNode'>, Conclusions {
   readonly version: 1;
   readonly project: {
     readonly name: string;
@@ -85,7 +90,8 @@ export function reviewProject(input: ReviewInput): Review {
   const mayUse = ({ id }: PartKind): boolean =>
     pathDependencies.some(({ found }) => !found) ||
     wrappedKinds.some((kind) => [kind, ...(kind.variants ?? [])].some((each) => each.id === id));
-  const { components: all, guards, stopped } = componentsOf(readings, mayUse);
+  const { components: all, guards, stopped: unfinished } = componentsOf(readings, mayUse);
+  const stopped = [...unfinished];
   const elections = findings
     .filter(({ rule }) => rule.id.startsWith('election-'))
     .map((finding) => ({ ...own.spotOf(finding), what: 'a leader election' }));
@@ -100,6 +106,9 @@ export function reviewProject(input: ReviewInput): Review {
   const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));
   const [app] = project.apps;
   const isDeployed = isCluster && !cluster.package;
+  const inUse = (id: string) =>
+    all.filter(({ kind, unused }) => kind.id === id && !unused).map(({ name, at: place }) => ({ name, at: place }));
+  const isAlone = mayRunAlone(cluster);
   const facts: ReviewFacts = {
     cluster,
     deployments: isDeployed ? deploymentsOf(project, cluster.discovery) : [],
@@ -112,6 +121,12 @@ export function reviewProject(input: ReviewInput): Review {
     guards,
     clusterFindings: sortBySeverity(at('cluster')),
     otherFindings: sortBySeverity(at('other')),
+    perNode: {
+      sqlite: inUse('sqlite'),
+      formation: isAlone ? formationGapsOf(project, cluster) : [],
+      written: isAlone ? searchWithinBudget('servers and tables that requests write to', stopped, () => writtenStoresOf(own)) : [],
+      timers: inUse(writingTimer.id),
+    },
     scope: scopeOf(readings, present, {
       pathDependencies: pathDependencies.map(({ name: each, declared, found }) => ({
         name: each,
@@ -129,11 +144,12 @@ export function reviewProject(input: ReviewInput): Review {
     ...(unchecked.length > 0 && { unchecked }),
   };
   const conclusions = conclusionsOf(facts);
+  const { perNode: _, ...shown } = facts;
   return {
     version: 1,
     project: { name: app && !project.umbrella ? app.name : name, umbrella: project.umbrella, apps: project.apps },
     ...conclusions,
-    ...facts,
+    ...shown,
     readingList: withActionsFirst(facts.readingList, conclusions.actions),
   };
 }

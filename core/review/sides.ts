@@ -28,6 +28,7 @@ const sidesByKind: Readonly<Record<string, Sides>> = {
   'raft-tracked-members': sidesByConsistency.majority,
   'raft-unawaited': onBothSides('goes on'),
   quantum: onBothSides('goes on'),
+  sqlite: onBothSides('not concerned'),
   tracker: onBothSides('only within itself'),
 };
 

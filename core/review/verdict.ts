@@ -3,23 +3,28 @@
 import type { Tone } from '../picture/look';
 import { type Priority, partitionEffectSentence } from './actions';
 import { concernOf, partsWithConcerns } from './concerns';
+import { showsPartition } from './cut';
 import type { ReviewFacts } from './facts';
+import { pointerTo, type SecondNode } from './second-node';
 
 export interface Verdict {
   readonly tone: Tone;
   readonly text: string;
 }
 
-export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verdict {
+export function verdictOf(facts: ReviewFacts, first: Priority | undefined, secondNode: SecondNode | undefined): Verdict {
+  const pointer = pointerTo(secondNode);
+  const sentences = (...all: readonly string[]): string => all.filter(Boolean).join(' ');
   if (!first?.verdict) {
     const result = first
       ? 'The review found no error or warning, but you have a setting to confirm.'
       : 'The rules found nothing to fix first.';
-    const next = facts.readingList.length > 0 ? ' Rules miss many bugs, so see the files to read first.' : '';
-    return { tone: 'neutral', text: `${result} ${partitionSummary(facts, 2)}${next}` };
+    const next = facts.readingList.length > 0 ? 'Rules miss many bugs, so see the files to read first.' : '';
+    const effects = facts.cluster.evidence === 'signs' && !showsPartition(facts) ? '' : partitionSummary(facts, 2);
+    return { tone: 'neutral', text: sentences(result, effects, pointer, next) };
   }
   const { tone, text } = first.verdict;
-  return { tone, text: facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
+  return { tone, text: sentences(text, facts.cluster.evidence !== 'signs' ? partitionSummary(facts, 1) : '', pointer) };
 }
 
 /** Summarises what a partition would do, naming at most `most` effects. */

@@ -25,7 +25,7 @@ test('a review ends with its verdict and next steps in a terminal, and begins wi
   const cwd = directory(t, project);
   assert.match(
     await stdoutOf('review shop', cwd),
-    /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*## Files to read first[^#]*$/,
+    /`mix netsplit review --evidence`\.\n\n## Verdict\n\nSplit brain.*\n\n## Do first\n\n1\. Quorum[^#]*## Before a second node[^#]*## Files to read first[^#]*$/,
   );
   assert.match(
     await stdoutOf('review shop', cwd, false),

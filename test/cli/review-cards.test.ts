@@ -23,7 +23,7 @@ test('an action links the line to edit and the store that it names, and the head
     'run.sh': '#!/bin/sh\nset -e\n/app/bin/shop start\n',
   });
   const { stdout } = await netsplit(['review'], { cwd });
-  assert.match(stdout, /^\*\*Fix first: The shell does not forward SIGTERM[^.]*\.\*\*$/m);
+  assert.match(stdout, /^\*\*Fix first: The shell does not forward SIGTERM[^.]*\. To run on several nodes/m);
   assert.match(stdout, /^1\. .*SIGTERM.*\(`run\.sh:3`\)/m);
   assert.match(stdout, /^2\. .*stale.*\(`lib\/cache\.ex:3`\)/m);
 });

@@ -129,7 +129,7 @@ test('review of a project without a cluster lists the signs it looked for', asyn
   const markdown = await review(directory(t, { 'mix.exs': mix, 'lib/clean.ex': cleanSource }), '--evidence');
   assert.match(
     markdown,
-    /^# Cluster review: `app`\n\n\*\*The rules found nothing to fix first\. No sign of a cluster.*\n\n## Clustering strategy\n\nNo cluster found/,
+    /^# Cluster review: `app`\n\n\*\*The rules found nothing to fix first\. No sign of a cluster.*\n\n## Before a second node\n[^#]*## Clustering strategy\n\nNo cluster found/,
   );
   assert.match(markdown, /## Recommendations\n\nThe enabled rules report no error or warning\./);
   assert.match(markdown, /Any of these would be a sign of a cluster:\n\n- a dependency.*libcluster/s);

@@ -154,3 +154,16 @@ test('a link never breaks inside its line number', async () => {
   await page.locator('.source').evaluate((source) => source.style.setProperty('width', '1px'));
   assert.equal(await page.getByText('x:1234', { exact: true }).evaluate((part) => part.getClientRects().length), 1);
 });
+
+test('a project that may run alone has “Before a second node”, and its partition table is in the evidence', async () => {
+  const review = reviewOf('test/fixtures/projects/review-before-a-second-node');
+  const page = await openStatic(pageOf(review), { width: 1092, height: 800 });
+  const section = page.getByRole('region', { name: 'Before a second node' });
+  assert.match(await section.innerText(), /Quiz\.Repo uses SQLite[\s\S]*Check: .*Quiz\.Scores[\s\S]*ask the wizard/);
+  assert.equal(await section.getByRole('link', { name: 'lib/repo.ex' }).count(), 1);
+  assert.equal(await page.locator('.split').isVisible(), false);
+  await picture(page, 'review of one node');
+  await page.locator('#evidence > summary').click();
+  assert.equal(await page.locator('.split').isVisible(), true);
+  assert.deepEqual(await violations(page), []);
+});

@@ -69,7 +69,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
     'review_cluster',
     {
       description:
-        'Reports partition behaviour, split-brain risk and the files to read first. Use it before you change how nodes share state.',
+        'Reports what a second node or a partition breaks, split-brain risk and the files to read first. Use it before you change how nodes share state.',
       inputSchema: toolInputSchemas.review_cluster,
       annotations: { title: 'Review the cluster', ...readOnlyAnnotations },
     },

@@ -35,7 +35,7 @@ const flags: Flags = {
 
 const help = `Review the cluster of a project: a verdict, what to do first, and what each component does in a partition. Then its
 consistency model, clustering strategy, failure modes, split-brain risk and recommendations. It ends with the files to
-read first.
+read first. For a project that may run on one node, it lists what to change or check before a second one.
 
 Usage: netsplit review [FLAG…] [PATH]
 

@@ -13,6 +13,7 @@ import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { FileToRead, ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
 import { nodeLocalLead, readingListLead, readingListTitle } from '../../../core/review/prose';
+import { secondNodeTitle } from '../../../core/review/second-node';
 import { escapeXml } from '../../../core/text/svg';
 import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
@@ -26,7 +27,7 @@ export type ReviewCommands = Readonly<Record<'open' | 'explain' | 'copy' | 'chec
  * style sheet that has it.
  */
 export function reviewPage(
-  { title, verdict, actions, cut, answers, deployments = [], evidence, readingList = [] }: ReviewDocument,
+  { title, verdict, actions, secondNode, cut, answers, deployments = [], evidence, readingList = [] }: ReviewDocument,
   { nonce, commands, uriOf }: { readonly nonce: string; readonly commands: ReviewCommands; readonly uriOf: (path: string) => string },
 ): string {
   const prose = (text: string): string =>
@@ -90,16 +91,21 @@ export function reviewPage(
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
   const others = cut.others.map(({ label, at }) => `${prose(label)}${placeLinks(at.slice(0, 1), shortPlace)}`).join(' · ');
   const also = others && `<p class="note">${nodeLocalLead}: ${others}</p>`;
-  const parts = [
-    `<header>${pageHeading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
-    actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
-    readingList.length === 0 ? '' : reading,
+  const partition =
     cut.rows.length === 0
       ? also
       : `<section><h2 id="sides">In a partition <span class="quiet">${escapeXml(cut.caption)}</span></h2>
-<div class="card frame split">${cutDrawing(cut.nodes)}${table('sides', cut.head, cut.rows.map(row))}</div>${also}</section>`,
+<div class="card frame split">${cutDrawing(cut.nodes)}${table('sides', cut.head, cut.rows.map(row))}</div>${also}</section>`;
+  const parts = [
+    `<header>${pageHeading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
+    actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
+    secondNode
+      ? `<section aria-labelledby="second-node"><h2 id="second-node">${secondNodeTitle}</h2>${list(secondNode.points)}<p>${prose(secondNode.summary)}</p></section>`
+      : '',
+    readingList.length === 0 ? '' : reading,
+    cut.isEvidence ? '' : partition,
     `<div>${answers.map(answer).join('\n')}<details class="fold" id="evidence"><summary><h2>Evidence</h2></summary>
-<div class="fold-body">${[...reasons, ...evidence].map(section).join('\n')}${deployments.map(deployment).join('')}</div></details></div>`,
+<div class="fold-body">${cut.isEvidence ? partition : ''}${[...reasons, ...evidence].map(section).join('\n')}${deployments.map(deployment).join('')}</div></details></div>`,
   ];
   return pageDocument({
     title: 'Cluster review',

@@ -26,7 +26,7 @@ export function clusteringAnswer({ cluster, scope }: ReviewFacts): Answer {
   return {
     id: 'clustering-strategy',
     title: 'Clustering strategy',
-    brief: { text: (cluster.evidence === 'signs' ? briefOf(cluster) : summary) + advice },
+    brief: { text: cluster.evidence === 'signs' ? briefOf(cluster) : summary },
     summary: summary + advice,
     points: [...(isOpen ? [{ text, at: unread.map(placeOf) }] : []), ...points],
   };

@@ -29,6 +29,7 @@ export const splitBrainRules: readonly string[] = [
   'mnesia-no-partition-strategy',
   'quorum-from-visible-nodes',
   'quorum-half-is-not-majority',
+  'state-on-one-node',
   'swarm-static-quorum-misconfigured',
 ];
 

@@ -47,6 +47,20 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
 /** The maximum number of analysis steps per search. */
 const stepsPerSearch = 50_000_000;
 
+/** Runs one search. If it exceeds its step budget, it finds nothing, and `what` is added to `stopped`. */
+export function searchWithinBudget<Found>(what: string, stopped: string[], find: () => readonly Found[]): readonly Found[] {
+  let found: readonly Found[] = [];
+  try {
+    withBudget(stepsPerSearch, () => {
+      found = find();
+    });
+  } catch (error) {
+    if (!(error instanceof OutOfSteps)) throw error;
+    stopped.push(what);
+  }
+  return found;
+}
+
 /** Runs all searches. `stopped` lists those that exceeded their step budget. */
 export function findCustomComponents(code: Code): {
   readonly sightings: readonly CustomComponent[];
@@ -54,19 +68,8 @@ export function findCustomComponents(code: Code): {
   readonly stopped: readonly string[];
 } {
   const stopped: string[] = [];
-  const search = <Found extends Place>(what: string, find: (code: Code) => readonly Found[]): readonly Found[] => {
-    try {
-      let found: readonly Found[] = [];
-      withBudget(stepsPerSearch, () => {
-        found = find(code);
-      });
-      return found.filter(({ path }) => roleOf(path) === 'production');
-    } catch (error) {
-      if (!(error instanceof OutOfSteps)) throw error;
-      stopped.push(what);
-      return [];
-    }
-  };
+  const search = <Found extends Place>(what: string, find: (code: Code) => readonly Found[]): readonly Found[] =>
+    searchWithinBudget(what, stopped, () => find(code)).filter(({ path }) => roleOf(path) === 'production');
   return {
     sightings: searches.flatMap(([what, find]) => search(what, find)),
     guards: search('quorum and fencing checks', guardsOf),

@@ -278,7 +278,7 @@ test('the first action explains the verdict, and an informational finding is nei
     return `${verdict.text} | ${actions[0]?.title}`;
   };
   const named = 'def f, do: :global.register_name(:a, self())';
-  assert.match(first(named, findingOf(rpc, 'warning')), /^If clustered.*run on both sides\. \| Test what happens when two nodes/);
+  assert.match(first(named, findingOf(rpc, 'warning')), /^If clustered.*run on both sides\. .* \| Test what happens when two nodes/);
   assert.match(first(named, findingOf(rpc, 'error')), /^Fix first: Defect\..* \| Defect$/);
   assert.match(
     first('def f(row), do: :mnesia.dirty_write(row)'),
