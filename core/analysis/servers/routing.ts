@@ -70,7 +70,7 @@ const choosesNode = defineCallSearch(nodeChoosingPattern, (code, step) =>
 const nodeChoiceOn = (code: Code, path: RequestPath): CallSite | undefined =>
   firstFound(path, (on) => {
     const beside = callSitesInFunction(on.function).filter((site) => stepAt(site).clause === stepAt(on).clause);
-    const choice = firstFound(beside, (site) => choosesNode(code, site, on === path[0] ? 0 : 1));
+    const choice = firstFound(beside, (site) => choosesNode(code, site, on === path[0] ? 0 : 2));
     if (!choice || (on === path[0] && libraryEntryOf(code, stepAt(choice))?.does === 'lists nodes')) return undefined;
     return beside.some((site) => runsRemotely(code, site)) ? undefined : choice;
   });

@@ -1,13 +1,22 @@
 /** Finds the places that start a GenServer, Agent or state machine, and what each clause of such a server does to its state. */
 
-import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, functionsIn, moduleOf } from '../../elixir/facts';
+import {
+  callsTo,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  functionsIn,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { genServerLikeModules, knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import { changesState, tagsOf } from '../replication/state-changes';
 import type { Code } from '../summaries/project-code';
 import { parameterIndexOf } from '../values/bindings';
-import { exprsRunBy, resultsOf } from '../values/data-flow';
+import { bodiesOf, exprsRunBy, resultsOf } from '../values/data-flow';
 import { constantOf, optionsIn } from '../values/evaluation/evaluate';
 import type { Selectors } from '../values/flow/parts';
 
@@ -58,12 +67,15 @@ function startedBy(file: FileFacts, e: Expr): Server | undefined {
   return { module, isAgent, path: file.path, range, name: { id: given.id, path: isErlang ? [] : ['.name'] } };
 }
 
+const runAtStart = onceFor(({ functions }: ModuleDef, file: FileFacts): ReadonlySet<Expr> => {
+  const starting = functions.filter(({ name, callback }) => callback && (name === 'init' || name === 'handle_continue'));
+  return new Set(exprsRunBy(file, starting.flatMap(bodiesOf)));
+});
+
 function registeredBy(file: FileFacts, call: Call): Server | undefined {
   const [registry, key] = call.args as readonly [Expr, Expr];
   const module = moduleOf(file, call);
-  const starting = module?.functions.filter(({ name, callback }) => callback && (name === 'init' || name === 'handle_continue')) ?? [];
-  const bodies = starting.flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
-  if (!module?.behaviours.some((name) => serverModules.includes(name)) || !exprsRunBy(file, bodies).includes(call)) return undefined;
+  if (!module?.behaviours.some((name) => serverModules.includes(name)) || !runAtStart(module, file).has(call)) return undefined;
   const place = { path: file.path, range: { ...call.callee } };
   return { ...place, module: module.name, isAgent: false, name: { id: key.id, path: [] }, registry: { id: registry.id, path: [] } };
 }

@@ -3,10 +3,15 @@ import { type LocalState, localStateOf } from '../../analysis/servers/local-stat
 import { type PlacedName, registryStartOf } from '../../analysis/servers/process-names';
 import { serverModules, serversIn } from '../../analysis/servers/servers';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { groupBy, textOf } from '../../elixir/facts';
+import { firstUpTo } from '../../incremental/caps';
 import { moduleSearchWords } from '../../libraries/functions';
 import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
+
+/** Each name is compared with all calls that its server may receive. */
+const maxNames = 30;
 
 export default {
   id: 'state-on-one-node',
@@ -21,7 +26,12 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    for (const server of code.gatherIn(file.path, serversIn)) {
+    const starts = groupBy(code.gatherIn(file.path, serversIn), ({ module, range }) => `${module} ${textOf(file, range)}`);
+    for (const server of firstUpTo(
+      [...starts.values()].flatMap((same) => same.slice(0, 1)),
+      maxNames,
+      'process names of a file',
+    )) {
       const state = localStateOf(code, server);
       if (!state) continue;
       const { name, symptom, exemption } = state;
