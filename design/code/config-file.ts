@@ -29,6 +29,8 @@ export interface Setting {
   readonly value: Range;
   /** Whether the setting applies only in the test environment. */
   readonly inTest: boolean;
+  /** False if its file or a condition around it rules production out. */
+  readonly inProduction: boolean;
 }
 
 /** Parses the `config` calls of a file. Skips overrides that apply only during a drill. */
@@ -38,7 +40,8 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
     const [first, second, ...rest] = splitTopLevel(code, statementFrom(code, index + head.length));
     if (!first || !second || slice(text, enclosingLine(code, index)).includes(drillVariable)) return [];
     const inTest = path.endsWith('/test.exs') || testCondition.test(slice(code, enclosingLine(code, index)));
-    const common = { path, app: slice(code, first).slice(1), inTest };
+    const inProduction = !inTest && !path.endsWith('/dev.exs') && !isOutsideProduction(code, index);
+    const common = { path, app: slice(code, first).slice(1), inTest, inProduction };
     const keywords = (items: readonly Range[]) =>
       (items[0] && asList(code, items[0])?.items) ?? items.filter((item) => /^\w+[?!]?:\s/.test(slice(code, item)));
     if (/^(?::\w+|[A-Z][\w.]*)$/.test(slice(code, second))) {
@@ -57,6 +60,28 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
 
 /** Matches `if config_env() == :test do` or `:test ->`. */
 const testCondition = /\bif\b.*==\s*:test\b|^\s*:test\s*->/;
+
+const environment = String.raw`[ (]+(?:config_env\(\)|Mix\.env(?:\(\))?|env) *`;
+const notProduction = String.raw`(?:== *:(?:dev|test)|!= *:prod|in \[(?::(?:dev|test),? *)+\])`;
+const productionBranch = new RegExp(String.raw`^\s*if${environment}== *:prod\)? do\b`);
+const otherBranch = new RegExp(
+  String.raw`^\s*(?:(?:if${environment}${notProduction}(?: and .*)?|unless${environment}== *:prod)\)? do\b|:(?:dev|test) *->)`,
+);
+
+/** Whether a block around `offset` runs only in development or tests. */
+function isOutsideProduction(code: string, offset: number): boolean {
+  const line = enclosingLine(code, offset);
+  if (line.end === 0) return false;
+  const head = slice(code, line);
+  const margin = indentationAt(code, line.end);
+  const opening =
+    code
+      .slice(0, line.start)
+      .match(new RegExp(String.raw`^${margin}\S.*`, 'gm'))
+      ?.at(-1) ?? '';
+  const isOutside = head.trim() === 'else' ? productionBranch.test(opening) : otherBranch.test(head);
+  return isOutside || isOutsideProduction(code, line.start + margin.length);
+}
 
 /** Returns the nearest line above `offset` with less indentation, or an empty range at the top level. */
 function enclosingLine(code: string, offset: number): Range {

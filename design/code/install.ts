@@ -13,7 +13,15 @@ import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
 import { guardModuleOf, isInUmbrella } from './release-guard';
-import { applicationModule, isStarted, startsServer, withChildren, withChildrenBeforeServer } from './supervision';
+import {
+  applicationModule,
+  hasNoChildren,
+  isStarted,
+  startsServer,
+  withChildren,
+  withChildrenBeforeServer,
+  withFirstChild,
+} from './supervision';
 import type { GeneratedCode, ProjectFacts, Step } from './types';
 
 const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
@@ -219,7 +227,11 @@ function addChildren(children: readonly string[], paths: readonly string[], serv
   const hasCallback = mix === undefined || callbackModuleOf(mix) !== undefined;
   const path = found ?? `lib/${app}/application.ex`;
   const text = found === undefined && !hasCallback ? applicationModule(write('MyApp')) : draft.read(path);
-  const edited = text === undefined || missing.length === 0 ? text : withMissingChildren(text, children, paths, services, target);
+  // Any child may use a new repo, and it uses none.
+  const repo = text !== undefined && !hasNoChildren(text) && missing.find((child) => child === write('MyApp.Repo'));
+  const others = children.filter((child) => write(child) !== repo);
+  const placed = text === undefined || others.every(starts) ? text : withMissingChildren(text, others, paths, services, target);
+  const edited = repo && placed ? withFirstChild(placed, repo) : placed;
   if (edited === undefined) {
     const list = missing.map((child) => `\`${child}\``).join(', ');
     return void draft.note('code', `The list of your application's children was not found. Add ${list} to it.`);

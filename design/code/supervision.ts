@@ -64,7 +64,6 @@ export function withChildren(text: string, children: readonly string[], after: r
   const added = `[${children.join(', ')}]`;
   if (!assignment) return applyEdits(text, [{ range: value, newText: `Enum.concat(${slice(text, value)}, ${added})` }]);
   const indentation = indentationAt(text, assignment.index + assignment[0].length);
-  const end = value.end + (/^[^\n]*/.exec(text.slice(value.end))?.[0].length ?? 0);
   const lines = [
     `${variable} =`,
     `  ${variable} ++`,
@@ -72,6 +71,32 @@ export function withChildren(text: string, children: readonly string[], after: r
     children.map((child) => `      ${child}`).join(`,\n${indentation}`),
     '    ]',
   ];
+  return withLinesAfter(text, value, indentation, lines);
+}
+
+/** Adds a child that starts before all others, and so stops after them. Returns undefined if the list of children is not found. */
+export function withFirstChild(text: string, child: string): string | undefined {
+  const code = maskLiterals(text);
+  const { value, assignment, variable } = childrenIn(code) ?? {};
+  if (!value) return undefined;
+  const [first] = operandsOf(code, value);
+  const list = first && leadingListOf(code, first);
+  if (list) return withItems(text, list, [child], 0);
+  if (!assignment) return applyEdits(text, [{ range: value, newText: `Enum.concat([${child}], ${slice(text, value)})` }]);
+  return withLinesAfter(text, value, indentationAt(text, assignment.index + assignment[0].length), [
+    `${variable} = [${child} | ${variable}]`,
+  ]);
+}
+
+/** Whether the supervisor's children are an empty list, as `mix new` writes it. */
+export function hasNoChildren(text: string): boolean {
+  const code = maskLiterals(text);
+  const value = childrenIn(code)?.value;
+  return value !== undefined && asList(code, value)?.items.length === 0;
+}
+
+function withLinesAfter(text: string, statement: Range, indentation: string, lines: readonly string[]): string {
+  const end = statement.end + (/^[^\n]*/.exec(text.slice(statement.end))?.[0].length ?? 0);
   return applyEdits(text, [{ range: { start: end, end }, newText: `\n${lines.map((line) => `\n${indentation}${line}`).join('')}` }]);
 }
 

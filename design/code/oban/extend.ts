@@ -9,7 +9,7 @@ import { asList, keywordIn, listAt, maskLiterals, slice, withItems } from '../so
 import { type ObanInstance, settingsOf } from './instance';
 
 const queueEntry = 'default: 10';
-const lifelineEntry = '{Oban.Plugins.Lifeline, rescue_after: :timer.minutes(30)}';
+const lifelineOptions = 'rescue_after: :timer.minutes(30)';
 const what = 'Extends the settings of Oban.';
 
 const harms = { queue: 'the job never runs', lifeline: 'a dead node’s job stays `executing`', cron: 'the job is never scheduled' };
@@ -26,6 +26,26 @@ const needsByOption: Readonly<Record<string, readonly Need[]>> = {
   crontab: ['cron'],
 };
 
+const productionSettingsOf = (config: ObanInstance['config'], target: InstallTarget): readonly Setting[] =>
+  settingsOf(config, target).filter(({ inProduction }) => inProduction);
+
+/** Says in which time zone production reads the instance's crontab. */
+export function timeZoneText({ config, inline }: ObanInstance, target: InstallTarget): string {
+  const settings = productionSettingsOf(config, target);
+  const zones = settings.flatMap(({ path, value }) =>
+    [...slice(codeOf(path, target), value).matchAll(/\btimezone:\s*/g)].map(
+      ({ index, 0: key }) => /^"([\w/+-]+)"/.exec((target.draft.read(path) ?? '').slice(value.start + index + key.length))?.[1],
+    ),
+  );
+  const [zone, ...others] = new Set(zones);
+  if (/\btimezone\b/.test(inline) || !isAllRead(inline, settings, target) || others.length > 0 || zones.includes(undefined))
+    return 'in Oban’s `timezone:`, or in UTC if it has none';
+  return zone === undefined ? 'UTC' : `in ${zone}, Oban’s \`timezone:\``;
+}
+
+const isAllRead = (inline: string, settings: readonly Setting[], target: InstallTarget): boolean =>
+  !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every((one) => isLiteral(one, target));
+
 export function takesServiceKeys({ project, draft }: InstallTarget): boolean {
   const listed = mixDependenciesIn(draft.read('mix.exs') ?? '').find(({ name }) => name === 'oban');
   return hasServiceKeys({ locked: project.locked?.oban, requirement: listed?.requirement?.text });
@@ -36,10 +56,10 @@ export function asServiceKeys(entries: string): string {
   return entries.replace(/\{Oban\.Plugins\.(\w+), (.*)\}/g, (_, name: string, options) => `${name.toLowerCase()}: [${options}]`);
 }
 
-/** Edits the settings where that is safe, and leaves a note for the rest. `job` is the cron entry, if the recipe has one. */
+/** Edits production's settings where that is safe, and leaves a note for the rest. `job` is the cron entry, if the recipe has one. */
 export function extendInstance({ name = 'Oban', config, inline }: ObanInstance, job: string | undefined, target: InstallTarget): void {
   const { draft } = target;
-  const settings = settingsOf(config, target);
+  const settings = productionSettingsOf(config, target);
   const sources = [
     { place: `The code that starts \`${name}\``, code: inline },
     ...settings.map(({ path, value }) => ({ place: path, code: slice(codeOf(path, target), value) })),
@@ -52,14 +72,16 @@ export function extendInstance({ name = 'Oban', config, inline }: ObanInstance, 
   // Queue and plugin lists in code are not merged with configured ones, so extending the configuration would not work.
   const hasLists = /\b(?:queues|plugins|crontab|cron|lifeline):|:(?:queues|plugins|cron|lifeline)\b/.test(inline);
   const canEdit = settings.length > 0 && !hasLists;
-  const isAllRead = !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every((one) => isLiteral(one, target));
+  const isKnown = isAllRead(inline, settings, target);
 
   const add = (need: Need): boolean => {
-    if (need === 'queue') return addToLists(config, 'queues', queueEntry, isAllRead, target);
+    if (need === 'queue') return addToLists(config, 'queues', queueEntry, isKnown, target);
     if (need === 'cron' && job && /\bcrontab:/.test(options)) return addToLists(config, 'crontab', job, false, target);
     // Oban does not start with a plugin twice, so one is added only where no list can have it already.
-    if (!isAllRead || (need === 'cron' ? /Cron\b|\bcron:/ : /\blifeline:/).test(options)) return false;
-    return addPlugin(config, need === 'cron' ? `{Oban.Plugins.Cron, crontab: [${job}]}` : lifelineEntry, target);
+    if (!isKnown || (need === 'cron' ? /Cron\b|\bcron:/ : /\blifeline:/).test(options)) return false;
+    return need === 'cron'
+      ? addPlugin(config, 'Cron', `crontab: [${job}]`, target)
+      : addPlugin(config, 'Lifeline', lifelineOptions, target);
   };
   const left = missing.filter((need) => !(canEdit && add(need)));
   if (left.length > 0) draft.note('code', `Not all options of \`${name}\` could be read or edited. ${requirementsText(left, job)}`);
@@ -110,8 +132,16 @@ function isLiteral({ path, options, value }: Setting, target: InstallTarget): bo
   );
 }
 
-function addPlugin(config: ObanInstance['config'], entry: string, target: InstallTarget): boolean {
-  const settings = takesServiceKeys(target) ? baseSettingsOf(config, 'plugins', target) : [];
+function addPlugin(config: ObanInstance['config'], name: string, options: string, target: InstallTarget): boolean {
+  const module = `Oban.Plugins.${name}`;
+  const entry = `{${module}, ${options}}`;
+  // Development inherits the new plugin. If it has its own, only one of the same spelling replaces it, and any other stops the boot.
+  const development = settingsOf(config, target)
+    .flatMap(({ inProduction, path, value }) => (inProduction ? [] : slice(codeOf(path, target), value)))
+    .join('\n');
+  const isListed = development.includes(module);
+  if (!isListed && !development.includes(`${name.toLowerCase()}:`) && new RegExp(name, 'i').test(development)) return false;
+  const settings = takesServiceKeys(target) && !isListed ? baseSettingsOf(config, 'plugins', target) : [];
   if (settings.length === 0) return addToLists(config, 'plugins', entry, true, target);
   for (const setting of settings) addOption(setting, asServiceKeys(entry), target);
   return true;
@@ -125,7 +155,7 @@ function addToLists(config: ObanInstance['config'], key: string, entry: string, 
   const { draft } = target;
   const added: boolean[] = [];
   // Edit in reverse order, so that the remaining offsets stay valid.
-  for (const { path, options, value } of [...settingsOf(config, target)].reverse()) {
+  for (const { path, options, value } of [...productionSettingsOf(config, target)].reverse()) {
     const code = codeOf(path, target);
     const nested = key === 'crontab' ? /\bcrontab:\s*/.exec(slice(code, value)) : null;
     const own = keywordIn(code, options, key);
@@ -141,7 +171,7 @@ function addToLists(config: ObanInstance['config'], key: string, entry: string, 
 
 /** The settings that get a new option, the last first: that of config.exs, or else each. None that has turned `option` off. */
 function baseSettingsOf(config: ObanInstance['config'], option: string, target: InstallTarget): readonly Setting[] {
-  const all = settingsOf(config, target);
+  const all = productionSettingsOf(config, target);
   const base = all[0]?.path.endsWith('/config.exs') ? all.slice(0, 1) : all;
   return base.filter(({ path, value }) => !isFalseIn(slice(codeOf(path, target), value), option)).reverse();
 }

@@ -2,7 +2,7 @@
 import { drillPath } from '../drill/recipes';
 import { findLibraryUsage } from '../in-use';
 import type { InstallTarget, Recipe, RecipeFile } from '../recipe';
-import { asServiceKeys, extendInstance, missingNeeds, requirementsText, takesServiceKeys } from './extend';
+import { asServiceKeys, extendInstance, missingNeeds, requirementsText, takesServiceKeys, timeZoneText } from './extend';
 import { instancesOf, type ObanInstance, settingsOf } from './instance';
 import migration from './migration.exs';
 
@@ -50,6 +50,10 @@ export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = t
   }
   return {
     ...recipe,
+    schedules: (recipe.schedules ?? []).map(([code, note]) => [
+      code,
+      instance ? note.replace('UTC', timeZoneText(instance, target)) : note,
+    ]),
     pieces: recipe.pieces.flatMap(([path, text, what]): RecipeFile[] =>
       path.startsWith('lib/') || path === drillPath ? [[path, withInstanceCalls(instance, text), what]] : [],
     ),

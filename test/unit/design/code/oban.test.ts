@@ -150,3 +150,43 @@ test('on Oban 2.24, a plugin that the project has, as an entry or a key, gets no
     assert.doesNotMatch(notes, /minutes/);
   }
 });
+
+test('what only development has does not count for production, and is not edited', async () => {
+  const own = `queues: [default: 1], plugins: [Oban.Plugins.Lifeline, {Oban.Plugins.Cron, crontab: [${entry}]}]`;
+  const line = `config :shop, Oban, ${own}`;
+  const runtime = (text: string) => ({ 'config/runtime.exs': `import Config\n\n${text}\n` });
+  const base = { 'config/config.exs': config('repo: Shop.Repo, queues: [mail: 5]') };
+  for (const version of ['2.23.1', '2.24.3'])
+    for (const files of [
+      { 'config/dev.exs': config(own) },
+      runtime(`if config_env() == :dev do\n  ${line}\nend`),
+      runtime(`if config_env() in [:dev, :test] do\n  if jobs? do\n    ${line}\n  end\nend`),
+      runtime(`if config_env() == :prod do\n  config :shop, :mode, :live\nelse\n  ${line}\nend`),
+      runtime(`case config_env() do\n  :dev ->\n    ${line}\n\n  _other ->\n    :ok\nend`),
+    ]) {
+      const { edited } = await generate(project({ ...base, ...files, ...lock(version) }));
+      assert.deepEqual(Object.keys(edited), ['config/config.exs'], JSON.stringify(files));
+      assert.match(edited['config/config.exs'] ?? '', /default: 10.*plugins: .*Plugins\.Lifeline.*Plugins\.Cron.*Shop\.Mail/s);
+    }
+  for (const head of ['if config_env() == :prod do', 'if config_env() == :dev or staging? do', 'if config_env() == :dev do\n  :ok\nelse'])
+    assert.deepEqual((await generate(project({ ...base, ...runtime(`${head}\n  ${line}\nend`) }))).edited, {}, head);
+});
+
+test('a plugin that development has in another spelling is left to the user', async () => {
+  const { edited, notes } = await generate(project({ 'config/dev.exs': config('crontab: [{"@daily", Shop.Seeds}]') }));
+  assert.doesNotMatch(Object.values(edited).join(), /Cron|Shop\.Mail/);
+  assert.match(notes, /Make sure that it has .* in its crontab/);
+});
+
+test('the time of the new cron entry is given in the time zone of production', async () => {
+  const cron = (zone: string) => config(`repo: Shop.Repo, plugins: [{Oban.Plugins.Cron, ${zone}crontab: [{"@daily", Shop.Old}]}]`);
+  const [chicago, unknown] = ['timezone: "America/Chicago", ', 'in Oban’s `timezone:`, or in UTC if it has none'];
+  for (const [files, zone] of [
+    [{ 'config/config.exs': cron('') }, 'UTC'],
+    [{ 'config/config.exs': cron(chicago) }, 'in America/Chicago, Oban’s `timezone:`'],
+    [{ 'config/config.exs': cron(''), 'config/dev.exs': cron(chicago) }, 'UTC'],
+    [{ 'config/config.exs': cron('timezone: zone, ') }, unknown],
+    [{ 'config/config.exs': cron(chicago), 'config/prod.exs': cron('timezone: "Asia/Tokyo", ') }, unknown],
+  ] as const)
+    assert.equal(/every night at 03:00 (.*) \(`0 3/.exec((await generate(project(files))).notes)?.[1], zone);
+});

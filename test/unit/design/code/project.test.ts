@@ -499,6 +499,22 @@ test('children go before a tail that has the endpoint, unless the tail also star
   assert.equal(edited('Supervisor.start_link([A | db()] ++ List.wrap(Web.Endpoint), [])\ndefp db, do: [Shop.Repo]'), undefined);
 });
 
+test('a new repo starts before every other child', async () => {
+  const application = (body: string) =>
+    `defmodule Shop.Application do\n  def start(_type, _args) do\n    ${body}\n    Supervisor.start_link(children, strategy: :one_for_one)\n  end\nend\n`;
+  for (const [body, expected] of [
+    ['children = [Shop.Worker, ShopWeb.Endpoint, {Phoenix.PubSub, name: Shop.PubSub}]', /children =\s+\[\s*Shop\.Repo,\s+Shop\.Worker,/],
+    ['children = [Shop.Mail, ShopWeb.Endpoint]', /children =\s+\[\s*Shop\.Repo,\s+Shop\.Mail,/],
+    ['children = web() ++ [Shop.Worker]', /\n {4}children = \[Shop\.Repo \| children\]\n\s*Supervisor/],
+    ['children = all(ShopWeb.Endpoint)', /\n {4}children = \[Shop\.Repo \| children\]\n\s*Supervisor/],
+  ] as const)
+    for (const option of ['batches', 'postgres'] as const) {
+      const { text } = await generate({ ...bareMixProject, 'lib/shop/application.ex': application(body) }, option, 'counter');
+      assert.match(text('lib/shop/application.ex'), expected);
+      assert.equal(text('lib/shop/application.ex').split('Shop.Repo').length, 2);
+    }
+});
+
 test('children go into an empty supervisor only if there is no other', () => {
   const branches = (children: string) =>
     `if off? do\n  Supervisor.start_link([], [])\nelse\n  Supervisor.start_link([${children}], [])\nend`;
