@@ -27,7 +27,6 @@ export const mnesiaMajority: Library = {
     'Stable node names, because the schema contains them.',
     'A process subscribed to `:mnesia.subscribe(:system)` that handles `{:inconsistent_database, _, _}`.',
     'Three replicas. With two, a majority needs both.',
-    'A backup before any stop of all nodes, which can lose writes that arrived during a rolling deploy.',
   ],
   references: ['https://www.erlang.org/doc/apps/mnesia/mnesia.html', 'https://github.com/rabbitmq/rabbitmq-server/issues/1841'],
 };

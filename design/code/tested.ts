@@ -17,11 +17,6 @@ const coverageByList: readonly (readonly [readonly string[], TestCoverage])[] = 
 
 const compiledOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only compiles it.' };
 
-const knownToLoseWrites: TestCoverage = {
-  level: 'nodes',
-  text: 'In tests, it lost acknowledged writes when all nodes stopped after a rolling deploy.',
-};
-
 /** The clients of services that no suite can start. */
 const untestedByPackage: Readonly<Record<string, string>> = {
   broadway_kafka: 'Untested on a current Kafka.',
@@ -36,7 +31,6 @@ export function untestedServiceText(packages: readonly string[]): string | undef
 
 /** `key` is a key of the option's recipes. */
 export function coverageOf(option: OptionId, key: string): TestCoverage {
-  if (option === 'mnesia') return knownToLoseWrites;
   const recipe = recipes[option][key];
   const untested = typeof recipe === 'object' && untestedServiceText(recipe.needs);
   if (untested) return { level: 'compiled', text: untested };

@@ -89,7 +89,7 @@ const optionModels: readonly (readonly [OptionId, SimulationModel])[] = [
   modelForOption('raft-groups', raft, { about: `One of the groups is shown. ${majorityDescription}` }),
   modelForOption('shards', database, { about: `One of the databases is shown. ${databaseDescription}` }),
   // Exclude `entity`: a CRDT replicates the state of processes, but does not decide where they run.
-  modelForOption('delta-crdt', deltaCrdt, { about: mergeDescription, without: 'entity' }),
+  modelForOption('delta-crdt', deltaCrdt, { about: mergeDescription, without: 'entity', options: { clock: 'wall' } }),
   modelForOption('yjs', deltaCrdt, { about: mergeDescription }),
   modelForOption('counters-per-node', deltaCrdt, {
     about: 'Each node counts for itself, and the sum is right when all have met.',

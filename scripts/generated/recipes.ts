@@ -141,10 +141,6 @@ netsplit decide --kind state --set runs=none --set writesPerSecond=3000 --set su
 
 If your load exceeds a limit, \`--code\` writes nothing and fails. To get the code anyway, choose it with \`--option\`. Even at Raft's limit, commands can wait four seconds while a snapshot copies the remembered replies. See [the measurements](contributing/design.md#measure-a-limit).
 
-### Mnesia can lose acknowledged writes
-
-A node that restarts or is added copies the table, and keeps the writes that arrive meanwhile only in memory. So after a rolling deploy or a new node, even a clean stop of all nodes can lose them. The wizard therefore does not recommend Mnesia: use Khepri. \`--option mnesia\` and the \`mnesia-\` snippets still give the code. If you run it, [back it up before any stop of all nodes](upgrading.md#back-up-mnesia).
-
 ### How the code was tested
 
 \`\`\`console

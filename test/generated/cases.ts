@@ -27,8 +27,6 @@ export interface Case {
   readonly answers?: Answers;
   /** Snippet prefixes by the file that gets them. */
   readonly snippets?: Readonly<Record<string, string>>;
-  /** Pages of the manual by the file that gets their code block, whose first line is a comment with that file's path. */
-  readonly manual?: Readonly<Record<string, string>>;
   /** Applications to start besides the recipes' packages. */
   readonly applications?: readonly string[];
   /** Whether PostgreSQL gets a streaming replica, at `REPLICA_DATABASE_URL`. */

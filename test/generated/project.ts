@@ -65,10 +65,6 @@ export async function createProject(one: Case): Promise<Project> {
   }
   for (const [file, prefix] of Object.entries(one.snippets ?? {}))
     appendFileSync(path.join(root, file), `\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`);
-  for (const [file, page] of Object.entries(one.manual ?? {})) {
-    const blocks = readFileSync(page, 'utf8').split(/^```\w*\n/m);
-    writeProject({ [file]: blocks.find((block) => block.startsWith(`# ${file}\n`)) ?? assert.fail(`${page} has no ${file}.`) }, root);
-  }
   writeProject({ 'mix.exs': mixFile([...applications], included) }, root);
   const [own, settings, moreSettings] = [
     path.join(casesFolder, one.name),

@@ -1,8 +1,9 @@
 defmodule MyApp.Thing.Writer do
   @moduledoc """
   Writes buffered entries to Postgres in batches, and never raises. While the database is down or
-  refuses writes, the entries stay in the buffer. So do those whose partition is missing.
-  One that is invalid or violates a constraint is logged and dropped: give new columns a default.
+  refuses writes, the entries stay in the buffer. So do those whose partition is missing, and all
+  while a required column has no default. One that is invalid or violates a constraint is logged
+  and dropped.
   """
 
   require Logger
@@ -41,6 +42,9 @@ defmodule MyApp.Thing.Writer do
 
   # Postgres reports a missing partition as a violated check without a name. The row is good.
   defp retry?(%Postgrex.Error{postgres: %{pg_code: "23514"} = fields}), do: !fields[:constraint]
+
+  # No entry has a null, so the table requires a column that this code does not write.
+  defp retry?(%Postgrex.Error{postgres: %{pg_code: "23502"}}), do: true
 
   # These SQLSTATE classes mean a bad row: invalid data, a violated constraint, a size limit.
   defp retry?(%Postgrex.Error{postgres: %{pg_code: code}}),

@@ -6,6 +6,9 @@ defmodule MyApp.Thing.Type do
   When `AWLWWMap` replaces or removes it, it treats those as removed too, and all nodes lose them.
   This module marks only that dot, and drops the mark when the earlier writes have arrived.
 
+  Of two concurrent writes to one key, the later by the wall clock wins. `AWLWWMap` compares
+  monotonic clocks, by which the node with the longer uptime wins.
+
   It relies on the internals of delta_crdt 0.6.4, so pin that version. Before you deploy another,
   run this module's test, which is also the snippet `delta-crdt-type-test`.
   """
@@ -20,10 +23,20 @@ defmodule MyApp.Thing.Type do
   defdelegate read(state, keys), to: AWLWWMap
 
   @spec add(term, term, term, t) :: t
-  def add(key, value, id, state), do: mark(AWLWWMap.add(key, value, id, state), id)
+  def add(key, value, id, state) do
+    delta = AWLWWMap.add(key, value, id, state)
+    [dots] = Map.values(delta.value[key])
+    write = {value, System.os_time(:nanosecond)}
+    mark(%{delta | value: %{key => %{write => dots}}}, id)
+  end
 
   @spec remove(term, term, t) :: t
   def remove(key, id, state), do: mark(AWLWWMap.remove(key, id, state), id)
+
+  @doc "Removes a key, unless it has got another value."
+  @spec remove_unchanged(term, term, term, t) :: t
+  def remove_unchanged(key, value, id, state),
+    do: if(read(state, [key]) === %{key => value}, do: remove(key, id, state), else: new())
 
   # `seen` holds `replica => count` and the marks, `dot => :removed`.
   @spec join(t, t, [term]) :: t

@@ -11,8 +11,8 @@ defmodule MyApp.Thing do
   Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
   after the key is released. An OS command can outlive the lock: see `Watchdog`.
 
-  A key is a string, integer or atom. etcd locks by prefix: `"a"` also waits for a holder of `"a/b"`.
-  Each wait that times out keeps a watcher in etcd until the holder is done: retry sparingly.
+  A key is a string, integer or atom. Each wait that times out keeps a watcher in etcd until the
+  holder is done: retry sparingly.
 
   Open the connection at application startup: `:eetcd.open(:thing, [~c"127.0.0.1:2379"])`.
   """
@@ -27,8 +27,14 @@ defmodule MyApp.Thing do
 
   @doc "`{:ok, result}`, or `{:error, reason}` if etcd is unreachable or after a ten-second wait."
   def run(key, work) when key != nil and is_function(work, 0) do
-    name = "thing/#{key}"
+    name = name(to_string(key))
     if Nesting.token(name), do: {:ok, work.()}, else: locked(name, Nesting.holding(name, work))
+  end
+
+  # etcd locks by prefix, so `"a"` would wait for `"a/b"`. An encoded key has its own prefix, because
+  # another key may look like its encoding.
+  defp name(key) do
+    if String.contains?(key, "/"), do: "thing%/#{URI.encode_www_form(key)}", else: "thing/#{key}"
   end
 
   defp locked(name, work) do

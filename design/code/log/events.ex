@@ -53,14 +53,18 @@ defmodule MyApp.Thing do
 
   @impl true
   def handle_message(_processor, message, _context) do
-    # Process `message.data` here.
-    message
+    # Process `message.data` here, and return `message`. Until then, events go to `thing_failed`.
+    Broadway.Message.failed(message, "handle_message/3 is not written yet")
   end
 
   # The consumer moves on after a failure, so events that must not be skipped are stored here.
   @impl true
   def handle_failed(messages, _context) do
-    Enum.each(messages, &keep/1)
+    for message <- messages do
+      Logger.error("an event failed, and goes to thing_failed: #{inspect(message.status)}")
+      keep(message)
+    end
+
     messages
   end
 

@@ -11,6 +11,9 @@ export const recipes: Recipes = {
       logConfig,
       'The brokers.',
     ]),
-    notes: ['Put your brokers into config/runtime.exs, and create the topics `thing` and `thing_failed`.'],
+    notes: [
+      'Put your brokers into config/runtime.exs, and create the topics `thing` and `thing_failed`.',
+      'Write `handle_message/3`. Until then, every event fails, and is kept in `thing_failed`.',
+    ],
   },
 };

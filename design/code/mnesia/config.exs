@@ -1,8 +1,5 @@
 import Config
 
-# Warning: after a rolling deploy or a new node, Mnesia can lose acknowledged writes when all nodes
-# stop. Keep data that must survive in Khepri.
-#
 # Mnesia's data directory, which in production must be on a persistent disk. Mnesia needs a
 # charlist here.
 mnesia_dir =

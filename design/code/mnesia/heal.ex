@@ -1,10 +1,5 @@
 defmodule MyApp.Thing.Heal do
   @moduledoc """
-  **Warning: Mnesia can lose acknowledged writes. Keep data that must survive in Khepri.** A node
-  that restarts or is added copies the table, and keeps the writes that arrive meanwhile only in
-  memory. So after a rolling deploy or a new node, even a clean stop of all nodes can lose them.
-  Before any stop of all nodes, pause writes and call `:mnesia.backup/1` on a running node.
-
   Recovers Mnesia after a partition, which it does not do itself. Run it on every replica. It
   covers all tables that are on disk and have `majority: true`.
 
@@ -15,6 +10,9 @@ defmodule MyApp.Thing.Heal do
   Where that is not safe, it logs an error and waits for `load_from/1`. It also starts a stopped
   Mnesia that has a schema on disk, so stop this process before maintenance.
 
+  It decides when a whole table is written to disk, in place of Mnesia's `dc_dump_limit`: after each
+  load, and when the table's log has outgrown a quarter of it. Writes wait meanwhile.
+
   On a node that lost its disk, Mnesia must stay stopped until another replica has loaded the
   tables. Otherwise it can load its empty copies, which then replace all others. So list `:mnesia`
   under `included_applications` in mix.exs: under `extra_applications` it starts by itself.
@@ -24,13 +22,15 @@ defmodule MyApp.Thing.Heal do
   require Logger
 
   @timeout 5_000
+  # With these values of `dc_dump_limit`, Mnesia dumps a whole table never, or whenever it has a log.
+  @never 1.0e-15
+  @always 1.0e15
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc """
   Call this after `:mnesia.sync_transaction/1`, and acknowledge the write only if it returns true.
-  Until then, the commit may exist only on this node. It does not prevent the loss in the module's
-  warning.
+  Until then, the commit may exist only on this node.
   """
   @spec confirm(atom) :: boolean
   def confirm(table) do
@@ -86,6 +86,65 @@ defmodule MyApp.Thing.Heal do
     end
   end
 
+  # A node whose code has no `persist/1` yet gets it with the restart of its deploy.
+  @doc false
+  @spec persisted?([node], atom) :: boolean
+  def persisted?(nodes, table) do
+    nodes
+    |> :erpc.multicall(__MODULE__, :persist, [table], @timeout)
+    |> Enum.all?(&(&1 == {:ok, true} or match?({:error, {:exception, :undef, _}}, &1)))
+  end
+
+  # Mnesia keeps the writes that arrive while it copies a table only in memory, until a dump.
+  @doc false
+  @spec persist(atom) :: boolean
+  def persist(table) do
+    key = {__MODULE__, :persisted, table}
+    copy = {Process.whereis(:mnesia_tm), :ets.whereis(table)}
+    persisted? = fn -> :persistent_term.get(key, nil) == copy end
+    unless_done(persisted?, fn -> dump(table) and :persistent_term.put(key, copy) == :ok end)
+  end
+
+  @doc false
+  @spec compact(atom) :: boolean
+  def compact(table) do
+    short_log? = fn -> file_size(table, "DCL") <= max(file_size(table, "DCD") / 4, 1_000_000) end
+    unless_done(short_log?, fn -> dump(table) end)
+  end
+
+  defp file_size(table, type),
+    do: :filelib.file_size(Path.join(:mnesia.system_info(:directory), "#{table}.#{type}"))
+
+  # One dump at a time, because `dc_dump_limit` applies to the whole node.
+  defp unless_done(done?, dump) do
+    alone = fn ->
+      :mnesia.lock({:global, __MODULE__, [node()]}, :write)
+      done?.() or dump.()
+    end
+
+    done?.() or :mnesia.transaction(alone) == {:atomic, true}
+  end
+
+  # A dump replaces the log, so it would lose a commit that is logged but not yet in the table.
+  # The locks wait for those. Mnesia's own dumps take none, so they stay off.
+  defp dump(table) do
+    locked = Enum.filter(tables(), &(loaded?(&1) and (&1 == table or covered?(&1))))
+    Enum.each(locked, &:mnesia.read_lock_table/1)
+
+    # The first round gives the table a log.
+    table in locked and dump_log(table, @never) and dump_log(table, @always) and
+      (:dets.info(table) == :undefined or :dets.sync(table) == :ok)
+  end
+
+  defp dump_log(table, limit) do
+    {:ok, _limit} = :mnesia.change_config(:dc_dump_limit, limit)
+    # Mnesia skips a table without a new write. This one changes nothing.
+    :mnesia.dirty_delete(table, make_ref())
+    :mnesia.dump_log() == :dumped
+  after
+    :mnesia.change_config(:dc_dump_limit, @never)
+  end
+
   @impl true
   def init(nil) do
     if :mnesia.system_info(:use_dir), do: start()
@@ -136,6 +195,11 @@ defmodule MyApp.Thing.Heal do
     if Enum.any?(covered, &cut_off?/1) or outnumbered?(strangers) do
       rejoin(Enum.reject(tables(), &survives_restart?/1))
     else
+      # In another process, because a dump waits for locks.
+      for table <- tables(),
+          loaded?(table),
+          do: :erpc.multicall([node()], __MODULE__, :compact, [table], 1_000)
+
       covered |> Enum.map(&maintain/1) |> Enum.find(:ok, &(&1 != :ok))
     end
   catch
@@ -209,7 +273,7 @@ defmodule MyApp.Thing.Heal do
         do: candidate
   end
 
-  # Returns no holders unless they are a majority, and agree on who gets the writes.
+  # Returns no holders unless they are a majority, agree on who gets the writes, and have them on disk.
   defp record_holders(table) do
     active = active(table)
     infos = ask(active, :table_info, [table, :all])
@@ -222,7 +286,8 @@ defmodule MyApp.Thing.Heal do
     end
 
     agreed? = node() in holders and majority?(holders, table) and Enum.all?(holders, agrees?)
-    if agreed? and Enum.all?(holders, recorded?), do: holders, else: []
+    stored? = agreed? and persisted?(holders, table)
+    if stored? and Enum.all?(holders, recorded?), do: holders, else: []
   end
 
   defp ask(nodes, function, arguments) do

@@ -20,7 +20,6 @@ const recipe: Recipe = {
   children: ['MyApp.Thing', 'MyApp.Thing.Heal'],
   includedApplications: ['mnesia'],
   notes: [
-    'Mnesia can lose acknowledged writes. Before any stop of all nodes, pause writes and call `:mnesia.backup/1` on a running node.',
     { kind: 'running', text: 'With several members, call `MyApp.Thing.form()` once when all of them run.' },
     '`:mnesia` belongs under `included_applications` in mix.exs, so that it never starts by itself on a node that lost its disk. If a dependency starts Mnesia, `mix release` needs it under `extra_applications`: then start such a node last.',
   ],

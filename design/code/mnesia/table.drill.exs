@@ -3,8 +3,7 @@ version(6)
 alias MyApp.Thing
 
 # Not promised: a write or a read on the minority side. A new node (`:replace`) has
-# no copy until you add one. A pass does not show that the table is durable: a stop
-# of all nodes can lose writes that arrived while a node copied a large table.
+# no copy until you add one.
 drill "no acknowledged update is lost, and the minority rejoins" do
   scenarios([:cut, :kill, :freeze, :rolling, :kill_all])
 

@@ -1,10 +1,5 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  **Warning: Mnesia can lose acknowledged writes. Keep data that must survive in Khepri.** A node
-  that restarts or is added copies the table, and keeps the writes that arrive meanwhile only in
-  memory. So after a rolling deploy or a new node, even a clean stop of all nodes can lose them.
-  Before any stop of all nodes, pause writes and call `:mnesia.backup/1` on a running node.
-
   Values in Mnesia that only a majority of the nodes may change.
 
   These nodes need stable names and persistent disks, as in a StatefulSet. Call `form/0` only
@@ -66,8 +61,7 @@ defmodule MyApp.Thing do
   copies it. Until every replica has loaded the table, it returns `{:error, :not_loaded}`. After an
   error, it stops Mnesia on the nodes that it reaches and that have no tables.
 
-  Pause writes while it copies: the new copy keeps them only in memory. The result does not show
-  that the copy succeeded, so check `:mnesia.table_info(table, :disc_copies)`.
+  After `{:error, {:not_copied, node}}`, call it again.
   """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
@@ -77,8 +71,7 @@ defmodule MyApp.Thing do
          :ok <- join(nodes),
          # Mnesia starts with its schema in memory. If this fails, so does the next step.
          Enum.each(nodes, &:mnesia.change_table_copy_type(:schema, &1, :disc_copies)),
-         # For a node that is new to the list. It fails for a replica, and before the table exists.
-         Enum.each(nodes, &:mnesia.add_table_copy(@table, &1, :disc_copies)),
+         :ok <- add_copies(nodes),
          {:atomic, :ok} <- :mnesia.create_table(@table, options) do
       confirmed?()
       :ok
@@ -87,6 +80,20 @@ defmodule MyApp.Thing do
         # Also if the table exists: its copy to a new disk may still be interrupted.
         :erpc.multicall(nodes, __MODULE__, :stay_out, [nodes], @timeout)
         {:error, reason}
+    end
+  end
+
+  # For nodes that are new to the list. Each copy is confirmed before the next begins, because a
+  # new disk vouches for every replica.
+  defp add_copies(nodes) do
+    failed = Enum.find(nodes, &(not add_copy(&1)))
+    if failed, do: {:error, {:not_copied, failed}}, else: :ok
+  end
+
+  defp add_copy(node) do
+    case :mnesia.add_table_copy(@table, node, :disc_copies) do
+      {:atomic, :ok} -> confirmed?()
+      {:aborted, reason} -> is_tuple(reason) and elem(reason, 0) in [:already_exists, :no_exists]
     end
   end
 
@@ -107,7 +114,9 @@ defmodule MyApp.Thing do
     holders = Enum.filter(nodes, &stored?/1)
     sources = :erpc.multicall(holders, :mnesia, :table_info, [@table, :where_to_read], @timeout)
     # A new disk vouches for every replica, so none of them may be stale.
-    if Enum.all?(holders, &({:ok, &1} in sources)), do: :ok, else: {:error, :not_loaded}
+    loaded? = Enum.all?(holders, &({:ok, &1} in sources))
+    current? = loaded? and __MODULE__.Heal.persisted?(holders, @table)
+    if current?, do: :ok, else: {:error, :not_loaded}
   catch
     _kind, _unreachable -> {:error, :mnesia_not_started}
   end
@@ -116,8 +125,8 @@ defmodule MyApp.Thing do
 
   @doc """
   Changes a value: `{:ok, value}`, or `{:error, {:no_majority, table}}` on the minority side.
-  A stop of all nodes can still lose the value: see the module's warning. Inside a transaction of
-  your own, call `Heal.confirm/1` after its commit.
+  After `:ok`, a majority has the value on disk. Inside a transaction of your own, call
+  `Heal.confirm/1` after its commit.
 
   After `{:error, :unavailable}` the change may have been applied. `change` runs in another
   process, possibly more than once.

@@ -17,9 +17,9 @@ defmodule MyApp.Thing do
   end
 
   @impl true
-  def perform(%Oban.Job{args: %{"id" => id, "data" => data, "to" => receiver}}) do
-    # Send it, and return an error when the receiver does not confirm.
-    {:ok, {receiver, id, data}}
+  def perform(%Oban.Job{args: %{"id" => id, "data" => _data, "to" => receiver}}) do
+    # Send it here, and return `:ok` only when the receiver confirms. Until then, Oban retries it.
+    {:error, {:not_sent, receiver, id}}
   end
 
   # Less than `rescue_after`, or a slow delivery would run on two nodes at once.

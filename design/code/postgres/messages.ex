@@ -21,14 +21,17 @@ defmodule MyApp.Thing do
   @since """
   SELECT id, client_id, body FROM "thing" WHERE topic = $1 AND id > $2 ORDER BY id LIMIT 200
   """
+  # In Ecto's sandbox, this runs in the transaction itself, which never commits.
+  @visible """
+  SELECT txid_visible_in_snapshot($1, txid_current_snapshot()) OR txid_current_if_assigned() = $1
+  """
 
   @doc """
   Stores a message and announces it. A retry with the same `client_id` stores nothing new;
   the same `client_id` with a different body is a `:conflict`.
-  Sort the topics of one transaction, or two transactions can deadlock.
 
-  In a transaction of yours, subscribers are told before they can read the message. Call it again
-  after the commit, which only announces it.
+  In a transaction of yours, it announces the message when that has ended. Sort the topics of one
+  transaction, or two transactions can deadlock.
   """
   @spec post(id, id, String.t()) :: :ok | {:error, term}
   def post(topic, client_id, body) when is_binary(body) do
@@ -66,12 +69,29 @@ defmodule MyApp.Thing do
     args = [MyApp.PubSub, topic, message]
     tell = &spawn(:erpc, :cast, [&1, Phoenix.PubSub, :local_broadcast, args])
 
+    transaction = if Repo.in_transaction?(), do: Repo.query!("SELECT txid_current()").rows
+
     Task.start(fn ->
+      with [[id]] <- transaction, do: await_end(id, 5)
       task = Task.async(Phoenix.PubSub, :broadcast, args)
       Task.yield(task, 1_000) || Task.shutdown(task) || Enum.each([node() | Node.list()], tell)
     end)
 
     :ok
+  end
+
+  # It polls: a wait for the topic's lock would hold a connection of the pool for each message.
+  defp await_end(transaction, pause) do
+    Process.sleep(pause)
+    if not ended?(transaction), do: await_end(transaction, min(2 * pause, 500))
+  end
+
+  defp ended?(transaction) do
+    Repo.query!(@visible, [transaction], log: false).rows == [[true]]
+  rescue
+    DBConnection.ConnectionError -> false
+    # Ecto's sandbox, after the test.
+    DBConnection.OwnershipError -> true
   end
 
   defp name(topic), do: "thing:#{text(topic)}"

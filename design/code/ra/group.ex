@@ -63,8 +63,16 @@ defmodule MyApp.Thing.Group do
   @doc "The command's reply, or `{:error, :unknown}` after 1.5 seconds for each attempt."
   @spec command(t, term, term, pos_integer) :: term
   def command(group, id, command, attempts) do
-    on_leader(group, attempts * @attempt, &submit(&1, &2, id, command))
+    tries = :atomics.new(1, [])
+
+    on_leader(group, attempts * @attempt, fn leader, upgraded? ->
+      # An earlier try may still arrive, and must then get the same reply.
+      retry? = :atomics.add_get(tries, 1, 1) > 1
+      submit(leader, upgraded?, if(retry?, do: remembered(id), else: id), command)
+    end)
   end
+
+  defp remembered(id), do: with({Machine, :repeatable, unique} <- id, do: unique)
 
   defp submit(leader, true = _upgraded?, id, command) do
     case :ra.aux_command(leader, {:try, id, command, self()}) do
@@ -76,7 +84,7 @@ defmodule MyApp.Thing.Group do
 
   defp submit(leader, false, id, command) do
     # On version 0, each member recognises a retry by itself, so all must remember the same ids.
-    id = with {Machine, :repeatable, unique} <- id, do: unique
+    id = remembered(id)
 
     with true <- is_tuple(command) and {elem(command, 0), tuple_size(command)} in @version_0,
          {:ok, reply, _leader} <- :ra.process_command(leader, {:once, id, command}, @attempt),

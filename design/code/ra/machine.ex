@@ -3,7 +3,7 @@ defmodule MyApp.Thing.Machine do
   Applies the commands of `MyApp.Thing` on each member of a Raft group, and deduplicates them: for
   an hour, a retried command gets its first reply. A different command with the same id is
   rejected with `{:error, :id_reused}`. A command that is safe to repeat can use the id
-  `{Machine, :repeatable, unique}`, for which nothing is remembered.
+  `{Machine, :repeatable, unique}`, for which only the reply to a retry is remembered.
 
   Members run different code during a deploy, and a restart replays the log through new code. So
   the leader tries each command first, and logs it with its outcome:
@@ -175,7 +175,7 @@ defmodule MyApp.Thing.Machine do
     if behind?(draft) do
       {:reply, :behind, nil, log}
     else
-      request = {id, command, System.os_time(:millisecond)}
+      request = {logged_id(id, draft), command, System.os_time(:millisecond)}
       {outcome, next} = run(request, draft, &checked_change/3)
       entry = {:tried, draft.last, position, request, outcome}
       {:reply, :ok, %{next | last: position}, log, [{:append, entry, {:notify, 0, caller}}]}
@@ -194,6 +194,14 @@ defmodule MyApp.Thing.Machine do
 
     {:no_reply, if(role == :leader, do: draft), log}
   end
+
+  # A first try that arrives after its retry counts as a repeat of it. Only the leader decides this,
+  # so members with other code apply the same entry.
+  defp logged_id({__MODULE__, :repeatable, unique}, state)
+       when is_map_key(state.recent, unique) or is_map_key(state.older, unique),
+       do: unique
+
+  defp logged_id(id, _state), do: id
 
   defp continue(%{last: {series, count} = last} = draft, state)
        when last != state.last and series != state.stale,

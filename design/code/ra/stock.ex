@@ -27,8 +27,8 @@ defmodule MyApp.Thing do
     do: repeatable({:reserve, order_id, item, quantity})
 
   @doc """
-  Releases the order's stock. Call it for every order that is not paid, even after `:sold_out`.
-  While it is remembered, the order then refuses reservations, also a try that arrives late.
+  Releases the order's stock. Call it for every order that is not paid, also after `:unknown`.
+  While it is remembered, the order then refuses reservations, also one that commits late.
   """
   def release(order_id) do
     with {:error, :not_reserved} <- repeatable({:close, order_id, :released}),
@@ -53,7 +53,7 @@ defmodule MyApp.Thing do
 
   defp command(command), do: Raft.command(:crypto.strong_rand_bytes(16), command)
 
-  # Keeps no reply, so an automatic retry runs the command again. The state must make it idempotent.
+  # The first try keeps no reply, so a retry runs it again. The state must make it idempotent.
   defp repeatable(command),
     do: Raft.command({Machine, :repeatable, :crypto.strong_rand_bytes(16)}, command)
 

@@ -1,8 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   The items of each owner in a Redis hash, with a field for each item: two devices that add
-  different items both keep theirs. The hash expires 30 days after the last `put/3` of a quantity
-  above 0: removing an item does not renew it.
+  different items both keep theirs. The hash expires 30 days after the last `put/3`.
   """
 
   alias MyApp.Thing.Key
@@ -11,10 +10,11 @@ defmodule MyApp.Thing do
 
   @expiry 30 * 24 * 60 * 60
   @put "redis.call('HSET', KEYS[1], ARGV[1], ARGV[2]) return redis.call('EXPIRE', KEYS[1], ARGV[3])"
+  @remove "redis.call('HDEL', KEYS[1], ARGV[1]) return redis.call('EXPIRE', KEYS[1], ARGV[2])"
 
   @doc "Sets the quantity of an item, so a retry changes nothing. 0 removes the item."
   @spec put(id, id, non_neg_integer) :: :ok
-  def put(owner, item, 0), do: write(["HDEL", name(owner), Key.scalar(item)])
+  def put(owner, item, 0), do: write(["EVAL", @remove, 1, name(owner), Key.scalar(item), @expiry])
 
   def put(owner, item, quantity) when is_integer(quantity) and quantity > 0,
     do: write(["EVAL", @put, 1, name(owner), Key.scalar(item), quantity, @expiry])

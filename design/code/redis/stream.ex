@@ -5,10 +5,11 @@ defmodule MyApp.Thing do
       MyApp.Thing.publish(Jason.encode!(%{id: order.id, type: "paid"}))
       {MyApp.Thing, group: "billing", handle: &MyApp.Billing.handle/1}
 
-  An event is acknowledged when `handle` returns, even with an error. If it crashes, is killed after
-  `@longest`, or its node dies, the event is delivered again after a minute, so give each event an
-  id and skip duplicates. The nodes of one group work in parallel, in no common order. Beyond
-  `@keep` events the oldest are dropped, read or not.
+  An event is acknowledged when `handle` returns anything but `:error` or `{:error, ...}`. After an
+  error, a crash, a kill after `@longest`, or the death of its node, the event is delivered again a
+  minute later, so give each event an id and skip duplicates. Return `:ok` for one that can never
+  succeed. The nodes of one group work in parallel, in no common order. Beyond `@keep` events the
+  oldest are dropped, read or not.
   """
 
   use GenServer
@@ -67,9 +68,17 @@ defmodule MyApp.Thing do
     task = Task.async(fn -> handle.(event(fields)) end)
 
     case Task.yield(task, @longest) || Task.shutdown(task, :brutal_kill) do
-      {:ok, _result} -> redis(["XACK", @stream, group, position])
-      {:exit, reason} -> Logger.error("event #{position}: #{Exception.format_exit(reason)}")
-      nil -> Logger.error("event #{position} took more than #{@longest} ms")
+      {:ok, result} when result == :error or elem(result, 0) == :error ->
+        Logger.error("event #{position}: #{inspect(result)}")
+
+      {:ok, _result} ->
+        redis(["XACK", @stream, group, position])
+
+      {:exit, reason} ->
+        Logger.error("event #{position}: #{Exception.format_exit(reason)}")
+
+      nil ->
+        Logger.error("event #{position} took more than #{@longest} ms")
     end
   end
 

@@ -8,6 +8,9 @@ defmodule MyApp.Thing do
   The key determines the replicas, and the first of them handles writes. In a partition each side
   continues with the copies that it has, and afterwards the one with more updates wins.
 
+  A node that has just started would take every key for new, so its calls wait until it has
+  connected to the cluster, for at most `@discovery` milliseconds.
+
   A stopping node does not hand off its data: wait until its copies are replicated elsewhere
   before you stop the next.
   """
@@ -15,6 +18,8 @@ defmodule MyApp.Thing do
   use GenServer
 
   @copies 3
+  # Longer than a new node takes to connect to the others.
+  @discovery 10_000
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
@@ -23,6 +28,7 @@ defmodule MyApp.Thing do
   give it no side effects, such as another update. A timeout raises, and the update may still apply.
   """
   def update(key, change) when is_function(change, 1) do
+    await_cluster()
     run = &call_each([&1], {__MODULE__, :update_here, [key, change]}, 15_000)
 
     # During a deploy, the owner can lack the function's code. The locks make any node safe.
@@ -39,7 +45,28 @@ defmodule MyApp.Thing do
     end
   end
 
-  def get(key), do: elem(newest(owners(key), key), 1)
+  def get(key) do
+    await_cluster()
+    elem(newest(owners(key), key), 1)
+  end
+
+  defp await_cluster do
+    with deadline when deadline != nil <- :persistent_term.get(__MODULE__, nil) do
+      if System.monotonic_time(:millisecond) > deadline or not Node.alive?() or connected?() do
+        :persistent_term.put(__MODULE__, nil)
+      else
+        Process.sleep(50)
+        await_cluster()
+      end
+    end
+  end
+
+  # One peer is not enough: the key's replicas may be among the nodes that it knows.
+  defp connected? do
+    peers = Node.list()
+    lists = for {_peer, {:ok, nodes}} <- call_each(peers, {Node, :list, []}, 1_000), do: nodes
+    lists != [] and Enum.all?(lists, &(&1 -- [node() | peers] == []))
+  end
 
   @doc "The replicas of a key. Adding or removing a node moves only its share of the keys."
   def owners(key) do
@@ -95,6 +122,7 @@ defmodule MyApp.Thing do
 
   @impl true
   def init(nil) do
+    :persistent_term.put(__MODULE__, System.monotonic_time(:millisecond) + @discovery)
     :ok = :net_kernel.monitor_nodes(true)
     for node <- Node.list(), do: spawn(GenServer, :cast, [{__MODULE__, node}, :pass_on])
     {:ok, %{}}

@@ -7,7 +7,6 @@ export const mnesia = optionFrom(page, {
   quorumSetting: 'majority: true',
   connected: 'trusted',
   keeps: 'disk',
-  lacks: 'It can lose acknowledged writes when all nodes stop after a rolling deploy, which Khepri does not.',
   multiRegionDrawback: 'Each transaction locks rows on replicas in every region.',
   most: {
     nodes: [10, 'each transaction locks rows on every replica'],

@@ -23,7 +23,7 @@ export function otherNodes({ self, size }: Pick<Host<never>, 'self' | 'size'>): 
  * Options:
  * - `neighbours: one-way`: `set_neighbours/2` is called on one side only.
  * - `keys`: counters use `one` shared key (get, add, put), a key `per-node`, or a key `per-boot`.
- * - `clock: wall`: timestamps come from the wall clock, as in the library before 0.5.
+ * - `clock: wall`: timestamps come from the wall clock, as in the generated `Type` and the library before 0.5.
  */
 export const deltaCrdt: Protocol<AwLwwMap> = {
   start(host, { neighbours, keys = 'per-boot', clock }) {

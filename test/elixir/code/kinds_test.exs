@@ -18,6 +18,11 @@ defmodule KindsTest do
     for id <- all, do: assert(<<0::65, _time::41, 1023::10, _count::12>> = <<id::128>>)
   end
 
+  test "a Kafka event fails until its handler is written" do
+    message = %Broadway.Message{data: "paid"}
+    assert %{status: {:failed, _reason}} = MyApp.LogOther.handle_message(:default, message, nil)
+  end
+
   test "UUIDs differ, and have version 7" do
     ids = for _ <- 1..1_000, uniq: true, do: MyApp.IdsNoDatabase.next()
     assert length(ids) == 1_000

@@ -97,6 +97,16 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :column
+  test "rows: they wait while a new required column has no default" do
+    sql(~s|ALTER TABLE "column" ADD tenant text NOT NULL|)
+    Enum.each([nil, 1], &Rows.add/1)
+    tick(Rows, :write)
+    sql(~s|ALTER TABLE "column" ALTER tenant SET DEFAULT 'main'|)
+    tick(Rows, :write)
+    assert count("column") == 2
+  end
+
+  @tag recipe: :column
   test "rows: they wait for a late partition, and one that violates a check is dropped" do
     sql(~s|ALTER TABLE "column" RENAME TO plain|)
     sql(~s|CREATE TABLE "column" (LIKE plain, CHECK (data <> '0')) PARTITION BY RANGE (at)|)

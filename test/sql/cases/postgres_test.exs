@@ -239,4 +239,17 @@ defmodule PostgresTest do
       assert messages.since(1, id) == [second]
     end
   end
+
+  @tag recipe: :to
+  test "messages: one in a transaction is announced when it can be read" do
+    MyApp.To.subscribe(:late)
+
+    in_transaction(fn ->
+      assert MyApp.To.post(:late, 1, "hello") == :ok
+      refute_receive {:posted, :late}, 100
+    end)
+
+    assert_receive {:posted, :late}
+    assert [%{body: "hello"}] = MyApp.To.since(:late)
+  end
 end

@@ -1,6 +1,8 @@
 # The signatures of Broadway 1, BroadwayKafka 0.4 and brod 3 and 4.
 defmodule Broadway.Message do
-  defstruct [:data, metadata: %{}]
+  defstruct [:data, metadata: %{}, status: :ok]
+
+  def failed(%__MODULE__{} = message, reason), do: %{message | status: {:failed, reason}}
 end
 
 defmodule Broadway do

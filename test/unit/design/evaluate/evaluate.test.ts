@@ -84,8 +84,7 @@ test('which replication algorithms fit depends on the answers', () => {
 
 test('a reason names the weakness of its option, or the answer that counts against it', () => {
   const why = (option: string, answers: Situation) => evaluationOf(answers).options.find((one) => one.option === option)!.why;
-  assert.match(why('mnesia', { kind: 'inventory' }), /must restart Mnesia.*can lose acknowledged writes/);
-  assert.match(why('khepri', { kind: 'inventory' }), /beside your database/);
+  assert.match(why('mnesia', { kind: 'inventory' }), /must restart Mnesia.*beside your database/);
   assert.match(why('delta-crdt', { kind: 'state' }), /Both sides of a partition.*here that causes damage/);
   assert.match(why('oban', { kind: 'job', twice: 'harmless', survives: false }), /nothing must survive a deploy, so “.+” is enough/);
   assert.match(why('libcluster', { kind: 'cluster', nodes: 120 }), /^120 nodes are above/);
@@ -212,9 +211,4 @@ test('where nothing fits, no document recommends or plans a design', () => {
 test('only the decisions that get the inventory on Raft say how long it recognises a closed order', () => {
   const says = (kind: string) => /until 360,000 others close/.test(documentMarkdown(reportFor({ kind, option: 'ra' })));
   assert.deepEqual(['inventory', 'place', 'money'].map(says), [true, true, false]);
-});
-
-test('after a stop of all nodes, a Mnesia backup is not restored over later writes', () => {
-  const stop = evaluationOf({ kind: 'metadata', option: 'mnesia', nodes: 3 }).failures.find(({ when }) => when === 'All nodes stop');
-  assert.match(stop?.result ?? '', /Restore a backup only if writes have been paused since it was taken/);
 });

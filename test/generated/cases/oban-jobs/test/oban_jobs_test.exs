@@ -16,4 +16,10 @@ defmodule ObanJobsTest do
     assert %{success: 1, failure: 1} = Oban.drain_queue(queue: :default)
     assert %{success: 1, failure: 0} = Oban.drain_queue(queue: :default, with_scheduled: true)
   end
+
+  test "an event is kept until its delivery is written" do
+    [job] = Shop.Unwritten.publish(1, %{}, ["a"])
+    Oban.drain_queue(queue: :default)
+    assert Shop.Repo.delete!(Shop.Repo.reload!(job)).state == "retryable"
+  end
 end

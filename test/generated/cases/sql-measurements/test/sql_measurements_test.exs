@@ -43,4 +43,14 @@ defmodule SqlMeasurementsTest do
       assert %{postgres: %{code: :lock_not_available}} = Task.await(Task.async(drop), 30_000)
     end)
   end
+
+  test "values wait while a new required column has no default" do
+    sql("TRUNCATE latest")
+    sql("ALTER TABLE latest ADD tenant text NOT NULL")
+    for id <- [:one, :two], do: Latest.report(id, nil)
+    flush(Latest)
+    sql("ALTER TABLE latest DROP tenant")
+    flush(Latest)
+    assert sql("DELETE FROM latest RETURNING id") |> Enum.sort() == [["one"], ["two"]]
+  end
 end

@@ -1,0 +1,1 @@
+config :ra, data_dir: ~c"drill-ra"
