@@ -247,6 +247,12 @@ step('after a heal, a notification says that nobody has a name whose copies both
   for (const name of ['a', 'b']) await enter(name, `{:lost, ${register}}`, '{:lost, :yes}');
   await choose('cut a | b c', 'Heal');
   await message('Nobody has the name now. The copies on a@127.0.0.1 and b@127.0.0.1 run on without the name.');
+  // A terminal with more than a screen of text can stay scrolled up after its panel is resized.
+  for (const name of ['a', 'b', 'c']) {
+    await shows(name, 'Compared only the names in :global.');
+    await workbench.run('Terminal: Clear');
+    await screenOf(name).filter({ hasNotText: 'Healed' }).waitFor();
+  }
 });
 
 step('after a heal, a notification names the process that was lost as plain text, and opens its module', async () => {
