@@ -9,6 +9,7 @@ import { drillPath } from '../../../../../design/code/drill/recipes';
 import { recipes } from '../../../../../design/code/recipes';
 import { decide, selectedOptionOf } from '../../../../../design/decide/decide';
 import type { OptionId } from '../../../../../design/decide/ids';
+import { generatedTests } from '../../../../../design/evaluate/listings';
 import { documentMarkdown } from '../../../../../design/show/document';
 import { reportOf } from '../../../../../design/show/report';
 import { scenarios } from '../../../../../lab/drill/scenarios/index';
@@ -81,4 +82,9 @@ test('a saved decision includes the command that runs its drill file', () => {
   const document = documentMarkdown(reportOf(decide({ kind: 'inventory', name: 'Seat holds', runs: ['none'] }), shop));
   assert.ok(document.includes(`\`netsplit drill ${path}\``));
   assert.doesNotMatch(document, /NETSPLIT_NODES/);
+});
+
+test('the command of a drill on Redis allows that host', () => {
+  const [drill] = generatedTests(codeForOption('redis', 'lock', 'Seat holds', shop));
+  assert.equal(drill?.command, `\`netsplit drill ${path} --allow-host localhost:6379\``);
 });
