@@ -15,13 +15,16 @@ defmodule MyApp.Thing do
   end
 
   @doc """
-  Calls the process for an id, or returns `{:error, :offline}`. If its node is silent and the link
-  is full, the call outlasts its timeout, until that node is declared down.
+  Calls the process for an id, or returns `{:error, :offline}`. After `{:error, :unknown}`, the
+  process may have got the request. If its node is silent and the link is full, the call outlasts
+  its timeout, until that node is declared down.
   """
   def call(id, request) do
     if pid = newest(id), do: GenServer.call(pid, request), else: {:error, :offline}
   catch
     :exit, {:noproc, _call} -> {:error, :offline}
+    :exit, {{:nodedown, _node}, _call} -> {:error, :unknown}
+    :exit, {:timeout, _call} -> {:error, :unknown}
   end
 
   @doc "Makes the calling process the one for this id."

@@ -87,7 +87,7 @@ const pinnedSynOverrides = {
   steps: [
     syn.steps[0],
     'Call `register/1` in the process that holds the connection, and stop it when it receives `:replaced`.',
-    'Reach it with `call/2`, and handle `{:error, :offline}`.',
+    'Reach it with `call/2`, and handle `{:error, :offline}` and `{:error, :unknown}`.',
   ],
   watch: [
     'A dead socket looks alive until its heartbeat fails: keep that short.',
