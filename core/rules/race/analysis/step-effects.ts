@@ -11,8 +11,8 @@ import { type ExprInFile, referencesTo } from '../../../analysis/calls/reference
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
 import { parameterBehind } from '../../../analysis/values/bindings';
-import { precedes, reachedFrom } from '../../../analysis/values/data-flow';
-import { exprsIn, type FileFacts, type FunctionDef, functionClauseOf } from '../../../elixir/facts';
+import { definitionOf, precedes, reachedFrom } from '../../../analysis/values/data-flow';
+import { ancestorsOf, exprsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, descendants, type Expr, isAtom, keywordValue } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { builderModules, changesetSteps, repoModule } from '../../../libraries/ecto';
@@ -50,7 +50,12 @@ export function stepAround(code: Code, update: ExprInFile, own: readonly Expr[] 
   const effectsOn = (isEarly: boolean): readonly Effect[] => {
     const start = sites.flatMap(([site, file]) => {
       const clause = functionClauseOf(file, site);
-      const isOnSide = (e: Expr): boolean => (e === site ? isEarly : isEarly ? precedes(file, e, site) : precedes(file, site, e));
+      // A call that is given the site in a function, as in `once(key, fn -> … end)`, also runs before it.
+      const runners = [site, ...ancestorsOf(file, site)]
+        .filter(({ kind }) => kind === 'fn' || kind === 'capture')
+        .map((e) => parentOf(file, e));
+      const isOnSide = (e: Expr): boolean =>
+        isEarly ? e === site || runners.includes(e) || precedes(file, e, site) : e !== site && precedes(file, site, e);
       return (clause ? exprsIn(file, clause) : file.exprs).filter((e) => isInvocation(e) && isOnSide(e)).map((e): ExprInFile => [e, file]);
     });
     return kindsRunBy(code, start, skipped).map((kind) => ({ kind, isEarly }));
@@ -115,7 +120,7 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): Effect['kind'] 
       return library.onMiss ? 'unknown' : 'reads';
     case 'inserts rows':
     case 'inserts job':
-      return e.kind === 'call' && !isUpsert(e) ? 'inserts' : 'changes';
+      return e.kind === 'call' && !isUpsert(file, e) ? 'inserts' : 'changes';
     case 'changes rows':
       return 'changes';
     case 'tells all nodes':
@@ -129,7 +134,8 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): Effect['kind'] 
   return isStateless ? undefined : 'unknown';
 }
 
-function isUpsert({ args }: Call): boolean {
-  const action = keywordValue(args.at(-1), 'on_conflict');
+function isUpsert(file: FileFacts, { args }: Call): boolean {
+  const options = args.at(-1);
+  const action = keywordValue(options && definitionOf(file, options), 'on_conflict');
   return action !== undefined && !isAtom(action, 'nothing') && !isAtom(action, 'raise');
 }

@@ -70,6 +70,27 @@ test('a lock is offered for a debit whose changeset checks the balance again', (
   assert.deepEqual(classesWith('-', 'limit'), ['lab']);
 });
 
+test('a lock is left to the lab behind a wrapper that reads first, and beside an upsert', () => {
+  const classesWith = (rest: string) => {
+    const code = `
+      def credit(id) do
+        wallet = Repo.get!(Wallet, id)
+        wallet |> Ecto.Changeset.change(balance: wallet.balance + 5) |> Repo.update!()
+      end
+      ${rest}`;
+    const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Wallets', code));
+    return findings.map(({ suggestions }) => suggestions?.().find(({ title }) => title.startsWith('Lock'))?.class);
+  };
+  const wrapped = (check: string) =>
+    `def pay(id, ref), do: once(ref, fn -> credit(id) end)\ndefp once(ref, fun) do\nif ${check} do\nfun.()\nRepo.insert!(%Receipt{ref: ref})\nend\nend`;
+  assert.deepEqual(classesWith(wrapped('ref')), ['fix']);
+  assert.deepEqual(classesWith(wrapped('!Repo.get_by(Receipt, ref: ref)')), ['lab']);
+  const inserting = (action: string) =>
+    `@options [on_conflict: ${action}]\ndef pay(id) do\ncredit(id)\nRepo.insert!(%Line{id: id}, @options)\nend`;
+  assert.deepEqual(classesWith(inserting(':nothing')), ['fix']);
+  assert.deepEqual(classesWith(inserting(':replace_all')), ['lab']);
+});
+
 const suggestionCounts = (rule: string, code: string): readonly number[] =>
   findingsOf(rule, moduleFile('Depot.Peers', `def peers, do: Node.list()\n${code}`)).map(({ suggestions }) => suggestions?.().length ?? 0);
 
