@@ -40,14 +40,10 @@ test('--fix applies safe fixes and reports what remains', async (t) => {
 });
 
 test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing changes', async (t) => {
-  // Once its spelling is fixed, the directive suppresses the finding below it, which then needs no fix.
-  const cwd = directory(t, {
-    'a.ex': `${fixableSource}\n${safeAndUnsafeSource.replace('Members', 'Other').replace('    {:ok', '    # netsplit:disable-next-line ra-result-shape -- why\n    {:ok')}`,
-  });
+  // Once its spelling is fixed, the directive suppresses nothing, and so is removed.
+  const cwd = directory(t, { 'a.ex': safeAndUnsafeSource });
   const { stderr } = await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
-  const text = read(cwd, 'a.ex');
-  assert.ok(text.startsWith(fixedSource), text);
-  assert.doesNotMatch(text, /disable-next-line/);
+  assert.equal(read(cwd, 'a.ex'), fixedSource);
   assert.match(stderr, /^netsplit: fixed \d+ findings in 1 file\.$/m);
   assert.equal((await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd })).status, 0);
 });
@@ -83,8 +79,8 @@ test('--fix reports an unwritable file with status 2, and fixes the others', asy
   chmodSync(path.join(cwd, 'b.ex'), 0o666);
   const { status, stdout, stderr } = await netsplit(['check', '--fix'], { cwd, ...nobody });
   assert.equal(status, 2);
-  assert.match(stdout, /^a\.ex:3:5: error\[ra-result-shape\][^\n]*\n$/);
-  assert.match(stderr, /^netsplit: 1 error in 2 files\.$/m);
+  assert.match(stdout, /^a\.ex:3:38: info\[unused-suppression\][^\n]*\n$/);
+  assert.match(stderr, /^netsplit: 1 info in 2 files\.$/m);
   assert.match(stderr, /^netsplit: a\.ex: cannot be written: permission denied; not fixed$/m);
   assert.equal(read(cwd, 'a.ex'), fixableSource);
   assert.equal(read(cwd, 'b.ex'), fixedSource);
@@ -112,7 +108,7 @@ test('--diff shows what --fix would change, as a patch that applies, and writes 
   assert.equal(status, 1);
   assert.deepEqual(contents(cwd), before);
   assert.match(stdout, /^--- a\/lib\/bom\.ex\n\+\+\+ b\/lib\/bom\.ex\n@@ /);
-  assert.match(stderr, /netsplit: 4 errors, 2 warnings, 1 info in 8 files/);
+  assert.match(stderr, /netsplit: 1 error, 2 warnings, 4 info in 8 files/);
 
   const applied = directory(t, before);
   execFileSync('git', ['apply', '-'], { cwd: applied, input: stdout });
@@ -136,9 +132,9 @@ test('--diff works for standard input', async (t) => {
     cwd: directory(t, {}),
     input: fixableSource,
   });
-  assert.equal(status, 1);
+  assert.equal(status, 0);
   assert.match(stdout, /^--- a\/lib\/a\.ex$/m);
-  assert.match(stdout, /^\+ {4}\{:ok, members, _leader\} = :ra\.members\(server\)$/m);
+  assert.match(stdout, /^\+ {4}# netsplit:disable-for-next-line drill-state-on-one-node -- a cache$/m);
 });
 
 /** Returns the text of every file under `root` by path, except in `.git`. */
@@ -178,18 +174,33 @@ end
 });
 
 test('--fix keeps a suppression while another file does not parse, and one for an unknown rule', async (t) => {
-  const comment = (rule: string) => `# netsplit:disable-for-next-line ${rule} -- agreed\n${cleanSource}`;
-  const [unused, unknown] = [comment('clock-wall-elapsed'), comment('rule-of-a-newer-release')];
+  const [unused, unknown] = [fixableSource, fixableSource.replace('clock-wall-elapsed', 'rule-of-a-newer-release')];
   const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': unused, 'lib/b.ex': unknown });
   for (const [other, expected] of [
     ['defmodule C do\n  @doc """\nend\n', unused],
     ['defmodule C do\n  def c, do: [1 +]\nend\n', unused],
-    ['defmodule C do\nend\n', cleanSource],
+    ['defmodule C do\nend\n', fixedSource],
   ] as const) {
     write(cwd, { 'lib/c.ex': other });
     await netsplit(['check', '--fix', 'lib/a.ex', 'lib/b.ex'], { cwd });
     assert.deepEqual([read(cwd, 'lib/a.ex'), read(cwd, 'lib/b.ex')], [expected, unknown], other);
   }
+});
+
+test('--fix keeps a comment whose line counts for a disable-for-lines above it', async (t) => {
+  const text = `defmodule Shelf do
+  def run(node) do
+    # netsplit:disable-for-lines:2 rpc-infinite-timeout -- a batch job
+    # netsplit:disable-for-next-line clock-wall-elapsed -- agreed
+    :erpc.call(node, Stock, :recount, [])
+    :erpc.call(node, Stock, :count, [])
+  end
+end
+`;
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': text });
+  const { stdout } = await netsplit(['check', '--strict', '--fix'], { cwd });
+  assert.match(stdout, /^lib\/a\.ex:6:\d+: \w+\[rpc-infinite-timeout\]/m);
+  assert.equal(read(cwd, 'lib/a.ex'), text);
 });
 
 test('--fix skips a nested worktree unless it is named or is the working directory, and enters a submodule', async (t) => {

@@ -314,8 +314,8 @@ test('junit: well-formed, a failed case for each rule of a file, a passed one wi
 test('markdown: prints a table and a summary', async (t) => {
   const cwd = directory(t, { 'a|b.ex': fixableSource });
   const { stdout } = await netsplit(['check', '--format', 'markdown'], { cwd });
-  assert.match(stdout, /^\| error \| `a\\\|b\.ex:3:5` \| `ra-result-shape` \| .+ \|$/m);
-  assert.match(stdout, /^1 error in 1 file\. `--fix` fixes 1\. Apply one with `--apply-suggestion PATH:LINE`\.$/m);
+  assert.match(stdout, /^\| info \| `a\\\|b\.ex:3:38` \| `unused-suppression` \| .+ \|$/m);
+  assert.match(stdout, /^1 info in 1 file\. `--fix` fixes 1\. Apply one with `--apply-suggestion PATH:LINE`\.$/m);
 });
 
 test('--output-file writes further reports, without colours', async (t) => {

@@ -140,7 +140,7 @@ test("disable comments work in each manifest's own comment syntax", async (t) =>
   ]);
   const { stderr } = await netsplit(['check', '--format', 'concise'], { cwd });
   assert.match(stderr, /6 suppressed/);
-  await netsplit(['check', '--fix'], { cwd });
+  await netsplit(['check', '--fix', '--unsafe-fixes', 'fly.toml'], { cwd });
   assert.equal(read(cwd, 'fly.toml'), `[env]\n# ${disable('disable-for-lines:1')}\nRELEASE_COOKIE = "abc"\nRELEASE_NODE = "a"\n`);
 });
 

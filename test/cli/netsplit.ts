@@ -147,16 +147,16 @@ export const fixedElapsedSource = elapsedSource
   .replace('Time.diff(Time.utc_now(), start)', 'System.monotonic_time(:second) - start')
   .replace('Time.utc_now()', 'System.monotonic_time(:second)');
 
-/** Source with one `ra-result-shape` error, at line 3, column 5, with a safe fix. */
+/** Source with one `unused-suppression` finding, at line 3, column 38, with a safe fix. */
 export const fixableSource = `defmodule Members do
-  def all(server) do
-    {:ok, members} = :ra.members(server)
-    members
+  def start do
+    # netsplit:disable-for-next-line clock-wall-elapsed, drill-state-on-one-node -- a cache
+    :ets.new(:members, [])
   end
 end
 `;
 
-export const fixedSource = fixableSource.replace('members}', 'members, _leader}');
+export const fixedSource = fixableSource.replace('clock-wall-elapsed, ', '');
 
 /** Source whose finding depends on project settings: it is a warning on Erlang/OTP 26 or later, and `info` otherwise. */
 export const otpDependentSource = `defmodule Late do

@@ -9,8 +9,10 @@ import { folder, install, story, workbench } from './window';
 
 /** Two findings with safe fixes. */
 const votes = `defmodule Inventory.Votes do
-  def check(server), do: {:ok, _all} = :ra.members(server)
-  def cast(server), do: {:ok, _count} = :ra.process_command(server, :vote)
+  # netsplit:disable-for-next-line clock-wall-elapsed, drill-state-on-one-node -- a cache
+  def voters, do: :ets.new(:voters, [])
+  # netsplit:disable-for-next-line clock-wall-elapsed, drill-state-on-one-node -- a tally
+  def counts, do: :ets.new(:counts, [])
 end
 `;
 
@@ -163,7 +165,7 @@ step('Apply All Safe Fixes counts its fixes, and says when none is left', async 
   await workbench.open('votes.ex');
   await workbench.run('Netsplit: Apply All Safe Fixes');
   await message('Fixed 2 findings in votes.ex.').waitFor();
-  await workbench.line('_count, _leader').waitFor();
+  await workbench.line('next-line drill-state-on-one-node -- a tally').waitFor();
   await workbench.run('Netsplit: Apply All Safe Fixes');
   await message('No safe fixes in votes.ex.').waitFor();
 });

@@ -119,11 +119,11 @@ test('code actions are filtered by the requested kinds, trigger and diagnostics'
   const everything = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   const fixed = async (diagnostics: CodeActionContext['diagnostics']) =>
     (await editor.codeActions(uri, everything, { only: ['quickfix'], diagnostics }))
-      .filter(({ title }) => /^(?:Require|Match) /.test(title))
+      .filter(({ title }) => /^(?:Require|Remove) /.test(title))
       .flatMap((action) => action.diagnostics ?? [])
       .map(({ code }) => code);
-  assert.deepEqual(await fixed([]), [quorum, quorum, 'ra-result-shape']);
-  assert.deepEqual(await fixed([{ ...(first ?? assert.fail()), source: 'credo' }]), [quorum, quorum, 'ra-result-shape']);
+  assert.deepEqual(await fixed([]), [quorum, quorum, 'unused-suppression']);
+  assert.deepEqual(await fixed([{ ...(first ?? assert.fail()), source: 'credo' }]), [quorum, quorum, 'unused-suppression']);
   assert.deepEqual(await fixed([second ?? assert.fail()]), [quorum, quorum]);
 });
 

@@ -50,7 +50,8 @@ test('in a browser, a baseline hides squiggles, hovers and fixes as soon as it i
 });
 
 test('when a baselined mistake is repeated above it, only the new one is reported and fixed', async (t) => {
-  const mistake = (name: string) => `  def ${name}(id), do: {:ok, _members} = :ra.members(id)\n`;
+  const mistake = (name: string) =>
+    `  def ${name}, do: :ets.new(:${name}, []) # netsplit:disable-for-this-line clock-wall-elapsed, drill-state-on-one-node -- a cache\n`;
   const moduleOf = (...functions: string[]) => `defmodule A do\n${functions.join('')}end\n`;
   const { editor, uri, lines, record } = await openWithBaseline(t, inMemory, moduleOf(mistake('old'), mistake('older')));
   assert.deepEqual(await lines(), [1, 2]);

@@ -84,12 +84,12 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
     // A safe fix is preferred and part of `source.fixAll`. The quorum fix needs review, so it is not applied.
     const before = editor.textOf(uri);
     await editor.change(uri, before + members);
-    const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), '_all'));
+    const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), 'clock-wall-elapsed'));
     assert.equal(safe?.isPreferred, true);
     const [fixAll, ...others] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), 'defmodule'), { only: ['source.fixAll'] });
     assert.equal(others.length, 0);
     await editor.apply(fixAll ?? assert.fail('there is no action that fixes all'));
-    assert.equal(editor.textOf(uri), before + members.replace('_all', '_all, _leader'));
+    assert.equal(editor.textOf(uri), before + members.replace('clock-wall-elapsed, ', ''));
     await editor.change(uri, fixedElection);
     assert.deepEqual(await editor.diagnostics(uri), []);
 

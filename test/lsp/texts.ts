@@ -33,6 +33,7 @@ end
 
 /** Code with one finding, whose fix is safe. */
 export const members = `defmodule Shop.Members do
-  def check(server), do: {:ok, _all} = :ra.members(server)
+  # netsplit:disable-for-next-line clock-wall-elapsed, drill-state-on-one-node -- a cache
+  def start, do: :ets.new(:members, [])
 end
 `;

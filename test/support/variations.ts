@@ -26,7 +26,7 @@ export const mixFile = (...dependencies: readonly string[]): Files => ({
   'mix.exs': `defmodule Depot.MixProject do\n  use Mix.Project\n  def project, do: [app: :depot, deps: [${dependencies.join(', ')}]]\nend\n`,
 });
 
-export function findingsOf(id: string, files: Files) {
+export function findingsOf(id: string, files: Files, strict = false) {
   const isElixir = (path: string) => /\.exs?$/.test(path);
   const facts = Object.entries(files).flatMap(([path, text]) => (isElixir(path) ? extract(path, text) : []));
   for (const file of facts) assert.ok(!file.broken, file.text);
@@ -37,6 +37,7 @@ export function findingsOf(id: string, files: Files) {
       candidates: prefilter(file.text).filter((rule) => rule.id === id),
       context: { project, rpcWrappers: [] },
       levelOf: (rule) => levelOf(emptyConfiguration, rule, file.path),
+      strict,
     });
     assert.deepEqual(failures, []);
     return findings.map((finding) => ({ ...finding, file }));

@@ -183,9 +183,3 @@ export function immediateUseOf(file: FileFacts, e: Expr): ResultUse | Expr[] {
       return { kind: 'operand', by: parent, at: e };
   }
 }
-
-/** Whether `pattern = e` is written directly, and nothing in the function rescues a mismatch. Then no working code relies on one. */
-export function isAssertedBy(file: FileFacts, e: Expr, pattern: Expr): boolean {
-  const parent = parentOf(file, e);
-  return parent?.kind === 'match' && parent.pattern === pattern && !enclosing(file, e, 'try');
-}

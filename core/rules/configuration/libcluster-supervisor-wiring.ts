@@ -24,7 +24,7 @@ export default {
   summary: 'The libcluster supervisor cannot start, is never started, or is configured with a function that does not exist.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { words: ['topologies', 'Strategy', 'Cluster'] },
 
@@ -194,7 +194,7 @@ function* checkUndefinedCallbacks(file: FileFacts, topology: TopologyExpr, proje
     // For `:erlang`, `connectionFunctions` lists only the node-related functions.
     const isKnown = owner in connectionFunctions && (owner !== ':erlang' || /node|connect/.test(name.value));
     if (!isKnown || arities?.includes(arity)) continue;
-    const fix: Fix = { title: `Use ${usual}`, safety: 'unsafe', edits: [replace(value.expr.range, usual)] };
+    const fix: Fix = { title: `Use ${usual}`, edits: [replace(value.expr.range, usual)] };
     // `Epmd` and `LocalEpmd` never disconnect nodes.
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
     const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : crashTimeByCallback[key];

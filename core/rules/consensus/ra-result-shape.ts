@@ -1,6 +1,6 @@
 import { outcomesOf, timeoutResult } from '../../analysis/solver/outcomes';
 import { usesOfPattern } from '../../analysis/values/bindings';
-import { isAssertedBy, type ResultUse, usesOfValue } from '../../analysis/values/result-branches';
+import { type ResultUse, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
@@ -18,7 +18,7 @@ export default {
   summary: 'The result of a `:ra` call is matched against a shape that it never has.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { calls: [...tripleReturningFunctions, ...indexedQueries] },
 
@@ -27,7 +27,7 @@ export default {
     for (const call of callsTo(file, [...tripleReturningFunctions, ...indexedQueries])) {
       for (const use of usesOfValue(file, call)) {
         if (use.kind !== 'matched') continue;
-        const wrong = [...checkTwoElementOkPatterns(file, call, use)];
+        const wrong = [...checkTwoElementOkPatterns(call, use)];
         yield* wrong;
         if (wrong.length > 0) continue;
         if (indexedQueries.includes(`:ra.${call.name}`)) yield* checkReplyVariables(file, call, use);
@@ -50,7 +50,7 @@ const replyIn = (pattern: Expr, size: number): Expr | undefined => (tagOf(patter
 
 const withIndexAndTerm = ({ range }: Expr, rest = '') => [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, `}${rest}`)];
 
-function* checkTwoElementOkPatterns(file: FileFacts, call: Call, use: Extract<ResultUse, { kind: 'matched' }>): Iterable<Finding> {
+function* checkTwoElementOkPatterns(call: Call, use: Extract<ResultUse, { kind: 'matched' }>): Iterable<Finding> {
   if (use.patterns.some((p) => replyIn(p, 3))) return;
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 2);
@@ -64,7 +64,7 @@ function* checkTwoElementOkPatterns(file: FileFacts, call: Call, use: Extract<Re
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, reply, leader}\`, so a success crashes or is treated as a failure. Match all three elements.`,
       ...(!isIndexed || reply.kind === 'variable'
-        ? { fix: { title: 'Match the leader too', edits, safety: isAssertedBy(file, call, pattern) ? 'safe' : 'unsafe' } }
+        ? { fix: { title: 'Match the leader too', edits } }
         : { suggestions: () => suggestFix('Match {:ok, {{index, term}, reply}, leader}', ...edits) }),
     };
   }

@@ -22,7 +22,7 @@ export default {
   summary: 'A CRDT type or operation that `delta_crdt` does not have.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { words: ['DeltaCrdt'] },
 

@@ -1,5 +1,5 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import { isAssertedBy, patternsMatching } from '../../analysis/values/result-branches';
+import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, isAtom, tupleItems } from '../../elixir/ir';
 import { findingsForVersion } from '../../lint/coverage';
@@ -16,7 +16,7 @@ export default {
   summary: 'A `:ra` call lacks the system argument, has node names as members, or has its result matched against the wrong tuple.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: {
     calls: [
@@ -74,11 +74,7 @@ function* checkResultTupleSize(file: FileFacts, call: Call): Iterable<Finding> {
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, started, not_started}\`. Match three elements.`,
-      fix: {
-        title: 'Match three elements',
-        safety: isAssertedBy(file, call, pattern) ? 'safe' : 'unsafe',
-        edits: [insertAt(started.range.end, ', _not_started')],
-      },
+      fix: { title: 'Match three elements', edits: [insertAt(started.range.end, ', _not_started')] },
     };
   }
 }

@@ -23,7 +23,7 @@ export default {
   summary: 'An ETS row is checked and then written in two separate steps.',
   category: 'consistency',
   severity: 'info',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 

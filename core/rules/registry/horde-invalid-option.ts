@@ -19,7 +19,7 @@ export default {
   summary: 'Horde is started with an option that it rejects or ignores.',
   category: 'correctness',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { words: ['Horde'] },
 

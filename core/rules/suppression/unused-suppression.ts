@@ -40,7 +40,7 @@ function* findingFor(
     yield {
       range,
       message: `Unused suppression: \`${id}\` reports nothing here, and the comment would hide a future finding. Remove the rule from the comment.`,
-      fix: { ...removeRuleFix(file.text, suppression, rule), safety: isCertain ? 'safe' : 'unsafe' },
+      fix: { ...removeRuleFix(file.text, suppression, rule), ...(!isCertain && { safety: 'unsafe' }) },
     };
   } else if (rule.effect === 'unknown rule' && rule.nearest !== undefined) {
     const message = `Unknown rule \`${id}\`: this suppression has no effect. Did you mean \`${rule.nearest}\`?`;

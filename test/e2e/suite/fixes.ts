@@ -8,16 +8,17 @@ const file = 'lib/votes.ex';
 
 /** Code with a finding that has a safe fix. Tests append it to `votes`. */
 const members = `defmodule Shop.Members do
-  def check(server), do: {:ok, _all} = :ra.members(server)
+  # netsplit:disable-for-next-line clock-wall-elapsed, drill-state-on-one-node -- a cache
+  def start, do: :ets.new(:members, [])
 end
 `;
-const fixedText = votes + members.replace('_all', '_all, _leader');
+const fixedText = votes + members.replace('clock-wall-elapsed, ', '');
 
 async function addMembers({ uri }: TextDocument): Promise<void> {
   const edit = new WorkspaceEdit();
   edit.insert(uri, new Position(4, 0), members);
   assert.ok(await workspace.applyEdit(edit));
-  await untilFindings(uri, [...votesFindings, '6 ra-result-shape']);
+  await untilFindings(uri, [...votesFindings, '6 unused-suppression']);
 }
 
 suite('Fixes', () => {
@@ -44,7 +45,7 @@ suite('Fixes', () => {
     const actions = [...(await actionsAt(document, 2)), ...(await actionsAt(document, 6))];
     assert.deepEqual(
       actions.filter(({ isPreferred }) => isPreferred).map(({ title }) => title),
-      ['Match the leader too'],
+      ['Remove this rule from the suppression'],
     );
   });
 

@@ -42,5 +42,5 @@ export function serverIdsFix(file: FileFacts, { members, name, isSingle }: BareM
   if (!code) return undefined;
   const [before, after] = isSingle ? [`{${code}, `, '}'] : ['Enum.map(', `, &{${code}, &1})`];
   const edits = [insertAt(members.range.start, before), insertAt(members.range.end, after)];
-  return { title: 'Pass {name, node} server ids', safety: 'unsafe', edits };
+  return { title: 'Pass {name, node} server ids', edits };
 }

@@ -10,7 +10,8 @@ export function replacementFix(range: Range, newText: string): Fix {
 /** Removes the rule's id from the comment. Removes the whole comment if that is its only id, or if all its rules are unused. */
 export function removeRuleFix(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
   if (suppression.rules.every((each) => each === rule || (each.effect === 'unused' && rule.effect === 'unused'))) {
-    return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
+    // Without this line, a `disable-for-lines` above it reaches one line further.
+    return { title: 'Remove this suppression', safety: 'unsafe', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
   }
   const index = suppression.rules.indexOf(rule);
   const next = suppression.rules[index + 1];

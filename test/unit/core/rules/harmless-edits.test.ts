@@ -21,15 +21,7 @@ function check(name: string, rule: string, cases: readonly (readonly [code: stri
 }
 
 test('only these rules have safe fixes', () => {
-  assert.deepEqual(rules.flatMap(({ id, fixable }) => (fixable === 'safe' ? id : [])).sort(), [
-    'crdt-unknown-type-or-op',
-    'ets-check-then-insert',
-    'horde-invalid-option',
-    'libcluster-supervisor-wiring',
-    'ra-result-shape',
-    'ra-start-cluster-signature',
-    'unused-suppression',
-  ]);
+  assert.deepEqual(rules.flatMap(({ id, fixable }) => (fixable === 'safe' ? id : [])).sort(), ['unused-suppression']);
 });
 
 const timed = (rest: string) => `def run(node) do\nt = System.system_time(:second)\n${rest}\nend`;
@@ -55,19 +47,47 @@ check('a lease that is sent or serialised keeps its clock', 'clock-wall-lease', 
   [lease('def handle_in("take", id, socket), do: {:reply, {:ok, LEASE}, socket}'), 'none'],
 ]);
 
-for (const [rule, call] of [
-  ['ra-result-shape', ':ra.process_command(s, :next)'],
-  ['ra-start-cluster-signature', ':ra.start_cluster(:default, :stock, machine(), s)'],
+// The fix of each of these rules breaks the working code beside it.
+for (const [rule, harm, code] of [
+  [
+    'crdt-unknown-type-or-op',
+    'makes a function call itself',
+    'import DeltaCrdt, only: [mutate: 3]\ndef put(crdt, key, value) do\nmutate(crdt, :add, [key, value])\n:ok\nend',
+  ],
+  [
+    'ets-check-then-insert',
+    'builds a row that only the first call can build',
+    'def init, do: :ets.new(:leases, [:public, :named_table])\ndef claim(id, ttl \\\\ nil) do\nif :ets.member(:leases, id) do\n{:error, :taken}\nelse\n:ets.insert(:leases, {id, System.monotonic_time(:second) + ttl})\n:ok\nend\nend',
+  ],
+  [
+    'horde-invalid-option',
+    'renames a process',
+    'def join(peer), do: for({name, members} <- [{Horde.Supervisor, [peer]}], do: Horde.Cluster.set_members(name, members))',
+  ],
+  ['libcluster-supervisor-wiring', 'wraps topologies twice', 'def child, do: {Cluster.Supervisor, Depot.Config.wrapped_topologies()}'],
+  [
+    'libcluster-supervisor-wiring',
+    'starts topologies that never ran',
+    'def join(all), do: DynamicSupervisor.start_child(Extras, {Cluster.Supervisor, [all, name: Mesh]})',
+  ],
+  [
+    'ra-result-shape',
+    "bypasses a caller's fallback",
+    'defp voters(s) do\n{:ok, all} = :ra.members(s)\nall\nend\ndef nodes(s) do\nvoters(s)\nrescue\n_ -> Node.list()\nend',
+  ],
+  [
+    'ra-start-cluster-signature',
+    "bypasses a caller's fallback",
+    'defp form(ids) do\n{:ok, _} = :ra.start_cluster(:default, :stock, machine(), ids)\n:formed\nend\ndef ensure(ids) do\nform(ids)\nrescue\n_ -> :running\nend',
+  ],
+  ['ra-start-cluster-signature', 'deletes data that was kept', 'def forget(id) do\n:ra.force_delete_server(id)\nrescue\n_ -> :ok\nend'],
 ] as const)
-  check(`${rule}: a longer tuple is safe only in a match that always raises`, rule, [
-    [`def run(s), do: {:ok, _a} = ${call}`, 'safe'],
-    [`def run(s) do\ncase ${call} do\n{:ok, a} -> a\n_ -> nil\nend\nend`, 'unsafe'],
-    [`def run(s) do\n{:ok, a} = ${call}\na\nrescue\n_ -> nil\nend`, 'unsafe'],
-  ]);
+  test(`${rule}: the fix is unsafe, since it ${harm}`, () =>
+    assert.deepEqual(findingsOf(rule, moduleFile('Depot.Sample', code), true).map(safetyOf), ['unsafe']));
 
 const cluster = 'def form(ids), do: :ra.start_cluster(:stock, {:module, Stock, %{}}, ids)';
 check('the default system is not passed beside a system of the project', 'ra-start-cluster-signature', [
-  [cluster, 'safe'],
+  [cluster, 'unsafe'],
   [`${cluster}\ndef boot(config), do: :ra_system.start(config)`, 'none'],
 ]);
 
@@ -91,15 +111,15 @@ check('only patterns for real node events are reported, and a pair that the modu
 ]);
 
 check('Horde.Supervisor is reported as a module, and not as a name', 'horde-invalid-option', [
-  ['def open(spec), do: Horde.Supervisor.start_child(Games, spec)', 'safe'],
-  ['def child, do: {Horde.Supervisor, name: Horde.Supervisor, strategy: :one_for_one}', 'safe'],
-  ['def child, do: %{id: Games, start: {Horde.Supervisor, :start_link, [[]]}}', 'safe'],
+  ['def open(spec), do: Horde.Supervisor.start_child(Games, spec)', 'unsafe'],
+  ['def child, do: {Horde.Supervisor, name: Horde.Supervisor, strategy: :one_for_one}', 'unsafe'],
+  ['def child, do: %{id: Games, start: {Horde.Supervisor, :start_link, [[]]}}', 'unsafe'],
   ['def open(spec), do: Horde.DynamicSupervisor.start_child(Horde.Supervisor, spec)', ''],
   ['def members(nodes), do: for(node <- nodes, do: {Horde.Supervisor, node})', ''],
 ]);
 
 check('options are not wrapped as topologies', 'libcluster-supervisor-wiring', [
-  ['def child, do: {Cluster.Supervisor, [main: [strategy: Cluster.Strategy.Gossip]]}', 'safe'],
+  ['def child, do: {Cluster.Supervisor, [main: [strategy: Cluster.Strategy.Gossip]]}', 'unsafe'],
   ['def child(all), do: {Cluster.Supervisor, [topologies: all, name: Mesh]}', 'none'],
   ['def child(all), do: {Cluster.Supervisor, topologies: all}', 'none'],
 ]);
