@@ -148,6 +148,7 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   );
   // The default scenarios check none of the example's code.
   assert.match(text, /\(ran 1 drill and no tests\)/);
+  assert.ok(readFileSync('README.md', 'utf8').includes('(ran 2 drills and no tests)'));
   assert.match(text, /^project-learnings\.md: /m);
   assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
   assert.match(messages.join('\n'), /HEAD/);
