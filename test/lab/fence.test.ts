@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { createServer as createWebServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
@@ -166,6 +166,13 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
     const temporary = JSON.parse(await a.eval('tap(Path.join(System.tmp_dir!(), "note"), &File.write!(&1, "a"))'));
     await b.eval(`File.write!("${temporary}", "b", [:append])`);
     assert.deepEqual([readFileSync(temporary, 'utf8'), met], ['ab', []]);
+  });
+
+  await t.test('a symlink that exists only in the copy is followed, and the real one is not', async () => {
+    const releases = writeProject({ 'releases/1/app': 'one' });
+    symlinkSync('releases/1', path.join(releases, 'current'));
+    const before = directorySnapshot(releases);
+    assert.deepEqual([await a.eval(`Routes.symlinks("${releases}")`), directorySnapshot(releases)], [':ok', before]);
   });
 
   assert.deepEqual(effects(), []);

@@ -76,6 +76,23 @@ defmodule Routes do
     File.rm_rf!(file("a"))
   end
 
+  # `current` is a real symlink to `releases/1`.
+  def symlinks(directory) do
+    file = &Path.join(directory, &1)
+    File.ln_s!("releases/1", file.("previous"))
+    "one" = File.read!(file.("previous/app"))
+    own = Path.join(System.tmp_dir!(), "release")
+    File.mkdir!(own)
+    File.rm!(file.("current"))
+    File.ln_s!(own, file.("current"))
+    {:error, :enoent} = File.rm(file.("current/app"))
+    File.write!(file.("current/app"), "two")
+    ["two", "one"] = Enum.map([Path.join(own, "app"), file.("releases/1/app")], &File.read!/1)
+    File.write!(file.("current/new"), "")
+    ["app", "new"] = Enum.sort(File.ls!(file.("current")))
+    :ok
+  end
+
   # What `files/0` leaves, as another node or a program sees it.
   def read_files do
     [false, false, false, false] = for name <- ~w(kept a full old/photo), do: File.exists?(file(name))

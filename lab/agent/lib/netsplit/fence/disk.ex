@@ -47,7 +47,7 @@ defmodule Netsplit.Fence.Disk do
 
   @spec call(:prim_file, atom, [term]) :: term
   def call(:prim_file, name, [path]) when name in [:list_dir, :list_dir_all] do
-    case Overlay.refresh() && outside_path(path, true) do
+    case Overlay.refresh() && resolve_path(path, true) do
       real when is_binary(real) -> list(real, name)
       _ -> apply(:prim_file, name, [path])
     end
@@ -61,9 +61,9 @@ defmodule Netsplit.Fence.Disk do
   end
 
   defp list(path, function) do
-    if Overlay.diverted?(path),
-      do: apply(:prim_file, function, [Overlay.in_copy(path)]),
-      else: Overlay.list(path, function)
+    if outside?(path) and not Overlay.diverted?(path),
+      do: Overlay.list(path, function),
+      else: apply(:prim_file, function, [Overlay.locate(path)])
   end
 
   @doc "Replaces the diverted paths in a program's argument or command with those of their copies."
@@ -88,7 +88,7 @@ defmodule Netsplit.Fence.Disk do
   def socket_path(path), do: route_path(:read, path, :connect)
 
   @spec in_lab?(Path.t()) :: boolean
-  def in_lab?(path), do: Files.within?(resolve_path(path, true), :persistent_term.get(__MODULE__))
+  def in_lab?(path), do: not outside?(resolve_path(path, true))
 
   defp read_only_open?(:open, [_, modes]),
     do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
@@ -98,23 +98,32 @@ defmodule Netsplit.Fence.Disk do
   defp route_path(:text, name, _function), do: name
 
   defp route_path(use, name, _function) when use in [:read, :read_name] do
-    with true <- Overlay.refresh(),
-         path when path != nil <- resolve_path(name, use == :read),
-         true <- Overlay.diverted?(path),
-         do: Overlay.in_copy(path),
-         else: (_ -> name)
+    case Overlay.refresh() && resolve(name, use == :read) do
+      {path, via_copy?} ->
+        if via_copy? or Overlay.diverted?(path), do: Overlay.locate(path), else: name
+
+      _ ->
+        name
+    end
   end
 
   defp route_path(use, name, function) do
     Overlay.refresh()
-    path = path_to_string(name) not in @devices && outside_path(name, use == :write)
-    if path, do: divert(path, function), else: name
+
+    case path_to_string(name) not in @devices && resolve(name, use == :write) do
+      {path, via_copy?} ->
+        cond do
+          outside?(path) -> divert(path, function)
+          via_copy? -> path
+          true -> name
+        end
+
+      _ ->
+        name
+    end
   end
 
-  defp outside_path(name, follow?) do
-    path = resolve_path(name, follow?)
-    if path && not Files.within?(path, :persistent_term.get(__MODULE__)), do: path
-  end
+  defp outside?(path), do: not Files.within?(path, :persistent_term.get(__MODULE__))
 
   # Returns the path to use, or the error of the operation.
   defp divert(path, function) do
@@ -175,46 +184,41 @@ defmodule Netsplit.Fence.Disk do
   is not a file name.
   """
   @spec resolve_path(term, boolean) :: Path.t() | nil
-  def resolve_path(name, follow?) do
+  def resolve_path(name, follow?), do: with({path, _} <- resolve(name, follow?), do: path)
+
+  # Also tells whether the way leads through the copy. If so, the system would resolve `name` to
+  # another file, since it sees only the real symlinks and directories.
+  defp resolve(name, follow?) do
     with text when is_binary(text) and text != "" <- path_to_string(name),
          {:ok, directory} <- :prim_file.get_cwd() do
-      resolve_segments(
-        "/",
-        tl(Path.split(Path.absname(text, path_to_string(directory)))),
-        follow?,
-        @max_links
-      )
+      walk("/", segments(text, directory), %{
+        follow?: follow?,
+        links: @max_links,
+        via_copy?: false
+      })
     else
       _ -> nil
     end
   end
 
-  defp resolve_segments(at, [], _follow?, _links), do: at
+  defp walk(at, [], way), do: {at, way.via_copy?}
+  defp walk(at, ["." | names], way), do: walk(at, names, way)
+  defp walk(at, [".." | names], way), do: walk(Path.dirname(at), names, way)
+  defp walk(at, [name], %{follow?: false} = way), do: walk(Path.join(at, name), [], way)
 
-  defp resolve_segments(at, ["." | names], follow?, links),
-    do: resolve_segments(at, names, follow?, links)
-
-  defp resolve_segments(at, [".." | names], follow?, links),
-    do: resolve_segments(Path.dirname(at), names, follow?, links)
-
-  defp resolve_segments(at, [name], false, _links), do: Path.join(at, name)
-
-  defp resolve_segments(at, [name | names], follow?, links) do
+  defp walk(at, [name | names], way) do
     next = Path.join(at, name)
+    place = Overlay.locate(next)
+    way = %{way | via_copy?: way.via_copy? or place != next}
 
-    case links > 0 and :prim_file.read_link_all(Overlay.locate(next)) do
-      {:ok, link} ->
-        resolve_segments(
-          "/",
-          tl(Path.split(Path.absname(path_to_string(link), at))) ++ names,
-          follow?,
-          links - 1
-        )
-
-      _ ->
-        resolve_segments(next, names, follow?, links)
+    case way.links > 0 and :prim_file.read_link_all(place) do
+      {:ok, link} -> walk("/", segments(link, at) ++ names, %{way | links: way.links - 1})
+      _ -> walk(next, names, way)
     end
   end
+
+  defp segments(name, directory),
+    do: tl(Path.split(Path.absname(path_to_string(name), path_to_string(directory))))
 
   defp path_to_string(name) when is_binary(name), do: name
 
