@@ -3,7 +3,7 @@
  * at a usage error.
  */
 import assert from 'node:assert/strict';
-import { cpSync, symlinkSync } from 'node:fs';
+import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
@@ -11,7 +11,7 @@ import { formatNames } from '../../cli/src/format/formats';
 import { commandOfRule } from '../../cli/src/options/rule-commands';
 import { retiredRules } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
-import { directory, elapsedSource, fixtures, inProcess, read, write } from './netsplit';
+import { directory, elapsedSource, fixtures, git, inProcess, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
 const names = ['check', 'doctor', 'race', 'drill'] as const;
@@ -79,6 +79,29 @@ test('all commands reject the same usage errors with the same message and status
       const { status, stdout, stderr } = await run(name, args, cwd);
       assert.deepEqual([status, stdout], [2, ''], `${name} ${args}`);
       assert.match(stderr.trimEnd(), message, `${name} ${args}`);
+    }
+  }
+});
+
+test('an output flag replaces a tracked file only if it is its own earlier output', async (t) => {
+  const cwd = repository(t);
+  const outputs = [
+    ['check', '--project app --write-baseline', 'known.json'],
+    ['drill', '--project app --render app/history-1.json --html', 'drill.html'],
+    ['drill', '--project app app/none.drill.exs --history', 'drill.json'],
+  ] as const;
+  const own = { 'README.md': '# Netsplit findings', 'app/priv/index.html': '<!DOCTYPE html>', 'app/priv/rates.json': '{}' };
+  write(cwd, { ...own, 'drill.json': read(cwd, 'app/history-1.json') });
+  for (const [name, args, file] of outputs) await run(name, `${args} ${file}`, cwd);
+  rmSync(path.join(cwd, '.git'), { recursive: true });
+  git(cwd, 'init', '-q');
+  git(cwd, 'add', '.');
+  for (const [name, args, file] of outputs) {
+    assert.notEqual(read(cwd, file), '');
+    assert.doesNotMatch((await run(name, `${args} ${file}`, cwd)).stderr, /is source or settings/, file);
+    for (const [other, text] of Object.entries(own)) {
+      assert.match((await run(name, `${args} ${other}`, cwd)).stderr, /is source or settings/, other);
+      assert.equal(read(cwd, other), text);
     }
   }
 });

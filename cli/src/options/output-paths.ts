@@ -1,10 +1,12 @@
 /** Validates output paths up front, so that a wrong one is not discovered after a long run. */
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { checkWritable, resolveWriteTarget } from '../../../host/atomic-write';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
+import { gitStdout } from '../git/run-git';
 import type { ParsedArguments } from './arguments';
 
 /** The name of each flag's output in error messages. */
@@ -24,6 +26,21 @@ const projectFilePatterns: readonly RegExp[] = [
 
 const isProjectFile = (file: string): boolean => projectFilePatterns.some((pattern) => pattern.test(path.basename(file)));
 
+/** Matches what a flag has written earlier, even with a merge conflict in it. `--output-file` cannot be taken for a switch. */
+const earlierOutputByFlag: Readonly<Record<string, RegExp>> = {
+  history: /"netsplit-drill-history"/,
+  html: /Content-Security-Policy"\s+content="default-src 'none';/,
+  'write-baseline': /"findings"\s*:/,
+};
+
+/** Whether git tracks the file, and it holds something that the flag did not write, as README.md does. */
+function isOtherTrackedFile(flag: string, file: string): boolean {
+  const text = tryOrUndefined(() => statSync(file).isFile() && readFileSync(file, 'utf8').trim());
+  if (!text || earlierOutputByFlag[flag]?.test(text) !== false) return false;
+  const listing = ['ls-files', '--', `:(literal)${path.basename(file)}`];
+  return Boolean(tryOrUndefined(() => gitStdout(path.dirname(file), `--${flag}`, listing))?.length);
+}
+
 /**
  * Throws a `Failure` if an output file is not writable, is source or settings, or if the command line also names it as an input or as
  * another output.
@@ -39,7 +56,7 @@ export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
       writeOrFail(what, file, cwd, (absolute) => checkWritable(absolute, cwd));
       const place = tryResolveTarget(path.resolve(cwd, file), cwd);
       if (named.has(place)) throw new Failure(`${named.get(place)} and \`--${flag}\` name the same file, \`${file}\`.`);
-      if (isProjectFile(file) || isProjectFile(place))
+      if (isProjectFile(file) || isProjectFile(place) || isOtherTrackedFile(flag, place))
         throw new Failure(`\`--${flag}\` takes the path to write ${what} to, and \`${file}\` is source or settings. Name another file.`);
       named.set(place, `\`--${flag}\``);
     }
