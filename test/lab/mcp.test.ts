@@ -206,6 +206,23 @@ for (const end of ['the call is cancelled', 'the client disconnects', 'the serve
   });
 }
 
+test('the server’s flag allows a host, and a tool call can only ignore one', async (t) => {
+  const arrived = new Set<number | undefined>();
+  const stores = [0, 1].map(() => createServer((client) => arrived.add(client.localPort) && client.destroy()).listen(0, '127.0.0.1'));
+  await Promise.all(stores.map((store) => once(store, 'listening')));
+  t.after(() => stores.map((store) => store.close()));
+  const ports = stores.map((store) => (store.address() as AddressInfo).port);
+  const [allowed, other] = ports.map((port) => `127.0.0.1:${port}`);
+  const { race } = await connect(t, root, [`--allow-host=${allowed}`], { MIX_ENV: 'dev' });
+  const setup = `for port <- [${ports}], do: :gen_tcp.connect({127, 0, 0, 1}, port, [])`;
+  const request = { setup, calls: ['is_struct(Polls.open(["tabs"]))'], nodes: 1, noCrashes: true };
+  assert.match((await race({ ...request, allowHost: [other] })).text, /Unrecognized key.*allowHost/);
+  const blocked = await race(request);
+  assert.ok(blocked.failed && blocked.text.includes(`--allow-host ${other} (only on the user’s command line)`), blocked.text);
+  const ignoring = await race({ ...request, ignoreHosts: [other] });
+  assert.deepEqual([ignoring.failed, [...arrived]], [false, [ports[0]]], ignoring.text);
+});
+
 test('a run that outlasts `wait` answers later, and follows the editor’s settings and shell', async (t) => {
   const NETSPLIT_MCP_ENV = JSON.stringify({ race: { SHOP: 'of races' }, drill: { SHOP: 'of drills' } });
   const NETSPLIT_MCP_SHELL = path.join(temporaryDirectory(), 'shell');

@@ -17,9 +17,12 @@ function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly
   if (!mayAssistantsRun()) return { flags: [], variables: {} };
   const settings = workspace.getConfiguration('netsplit', folder);
   const [race, drill] = ['race.env', 'drill.env'].map((name) => variablesOf(settings.get(name)));
-  const hosts = (kind: string) => settings.get<string[]>(`lab.${kind}Hosts`, []).map((host) => `--${kind}-host=${host}`);
+  // No dialog shows these runs' settings, and a clone or the assistant may have written the workspace's.
+  const allowed = settings.inspect<string[]>('lab.allowHosts')?.globalValue ?? [];
+  const ignored = settings.get<string[]>('lab.ignoreHosts', []);
+  const hosts = [...allowed.map((host) => `--allow-host=${host}`), ...ignored.map((host) => `--ignore-host=${host}`)];
   return {
-    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : []), ...hosts('allow'), ...hosts('ignore')],
+    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : []), ...hosts],
     variables: { [mcpVariablesName]: JSON.stringify({ race, drill }) },
   };
 }
