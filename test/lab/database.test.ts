@@ -4,7 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test, { after } from 'node:test';
 import { idRange } from '../../lab/history/ids';
@@ -222,4 +224,25 @@ test("the project's own databases were never written to, dropped or connected to
     connections.filter((name) => sentinels.includes(name)),
     [],
   );
+});
+
+test('a migration reaches its scratch database, but no other service and no outside file', async (t) => {
+  const outside = path.join(writeProject({ upload: 'mine' }), 'upload');
+  let connections = 0;
+  const search = createServer(() => connections++).listen(0, '127.0.0.1');
+  await once(search, 'listening');
+  t.after(() => search.close());
+  const { port } = search.address() as AddressInfo;
+  const effects = `def up do\nFile.rm!("${outside}")\n{:error, :eacces} = :gen_tcp.connect({127, 0, 0, 1}, ${port}, [])`;
+  const project = writeProject({
+    ...ectoFiles,
+    'mix.exs': mixExs('shop', { project: ectoDependency }),
+    'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "plain"',
+    'lib/repo.ex': repo('Repo'),
+    'priv/repo/migrations/1_notes.exs': migration('Notes', ...notes).replace('def up do', effects),
+  });
+  const lab = await openTestLab(project, { env: { ...env, MIX_ENV: 'dev' } });
+  t.after(() => lab.close());
+  assert.deepEqual([(await lab.database!.rows()).notes, connections, readFileSync(outside, 'utf8')], [[{ text: 'migration' }], 0, 'mine']);
+  assert.match(lab.notices.join(), new RegExp(`from priv/repo/migrations/1_notes.exs:5, .* --allow-host 127.0.0.1:${port}`));
 });
