@@ -1,7 +1,9 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
+
 import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Place } from '../../../lab/history/place';
 import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
+import { namesHostFlags } from '../lab/blocked-hosts';
 import { describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { describeDefaultScenarios } from '../verify/default-scenarios';
@@ -65,6 +67,8 @@ function nextStep({ verdict, reasons, checks, stopped }: JsonVerify): string {
     const guards = checks.flatMap(({ before, path }) => (before?.status === 'failed' && path ? path : []));
     return `Keep ${[...new Set(guards)].join(', ')} with the fix.`;
   }
+  if (reasons[0]?.kind === 'unknown' && namesHostFlags(reasons[0].message))
+    return 'If the blocked host cannot matter, run it again with `ignoreHosts`. Otherwise ask the user to allow it.';
   if (reasons[0]?.kind === 'unknown')
     return reasons[0].repeat
       ? `Run it again with \`repeat: ${reasons[0].repeat}\`.`

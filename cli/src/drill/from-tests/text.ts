@@ -6,6 +6,7 @@ import { countWithNoun, truncateLine } from '../../../../core/text/words';
 import type { Place } from '../../../../lab/history/place';
 import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/two-nodes/result';
 import type { PathFormatter } from '../../files/shown-paths';
+import { namesHostFlags } from '../../lab/blocked-hosts';
 import { abbreviateReasons } from '../../lab/summary';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
@@ -104,9 +105,9 @@ function coverageGapLines(
   mostReasons = 3,
 ): readonly string[] {
   const byReason = (title: string, tests: readonly TestWithReason[]) => {
-    const groups = [...groupBy(tests, ({ reason }) => truncateLine(reason.trim().split('\n')[0] ?? '', 200))].sort(
-      ([, a], [, b]) => b.length - a.length,
-    );
+    const lineOf = ({ reason }: TestWithReason) =>
+      namesHostFlags(reason) ? reason : truncateLine(reason.trim().split('\n')[0] ?? '', 200);
+    const groups = [...groupBy(tests, lineOf)].sort(([, a], [, b]) => b.length - a.length);
     const more = groups.slice(mostReasons).flatMap(([, own]) => own).length;
     return [
       ...(tests.length > 0 ? [title] : []),

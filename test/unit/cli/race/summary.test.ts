@@ -9,6 +9,7 @@ import { nextStep } from '../../../../cli/src/race/next-command';
 import { ownFlags } from '../../../../cli/src/race/options';
 import { formatSummary, summarise, verdictOf, whyInconclusive } from '../../../../cli/src/race/summary';
 import { noColours } from '../../../../cli/src/terminal/text';
+import { type BlockedAccess, blockedAccessAdvice } from '../../../../lab/history/fence';
 import type { RaceReport, ScenarioResult } from '../../../../lab/race/result';
 import { temporaryDirectory, writeProject } from '../../../support/lab';
 
@@ -35,6 +36,15 @@ function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = 
     nextStep(summary, endingOf([]))
   );
 }
+
+test('an inconclusive run ends with the flags only if the fence blocked a host', () => {
+  const textAfter = (access: BlockedAccess) => textOf([result('pay', { status: 'inconclusive', reason: blockedAccessAdvice([access]) })]);
+  assert.match(
+    textAfter({ target: 'connect to pay:443', host: 'pay:443' }),
+    /--ignore-host\s+pay:443.*\nRun it again with the `--allow-host`/s,
+  );
+  assert.match(textAfter({ target: 'run git' }), /\nRemove what made it inconclusive\./);
+});
 
 test('a passing summary shows the return values, and advises --from-tests only with a database', () => {
   const pay = result('pay', { returned: { a: ':ok', b: '{:error, _}' } });
