@@ -20,7 +20,7 @@ export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): rea
   );
 }
 
-function acceptsArityOf(def: FunctionDef, e: Call | Capture): boolean {
+export function acceptsArityOf(def: FunctionDef, e: Call | Capture): boolean {
   const arity = e.kind === 'call' ? e.args.length : e.arity;
   return def.minArity <= arity && arity <= def.arity;
 }

@@ -12,7 +12,7 @@ import { isOneOf } from '../../../text/one-of';
 import { isRepoCall } from './commits';
 
 /** Where an expression is read: its file, and the call that supplies the parameters of its function. */
-interface Frame {
+export interface Frame {
   readonly file: FileFacts;
   readonly caller?: { readonly call: Call; readonly frame: Frame };
 }

@@ -7,17 +7,19 @@
 
 import { libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { bodiesCalledBy } from '../../../analysis/calls/callees';
+import { mayHaveHiddenCallers } from '../../../analysis/calls/hidden-callers';
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
 import { parameterBehind } from '../../../analysis/values/bindings';
-import { definitionOf, precedes, reachedFrom } from '../../../analysis/values/data-flow';
+import { precedes, reachedFrom } from '../../../analysis/values/data-flow';
 import { ancestorsOf, exprsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Capture, calledName, descendants, type Expr, isAtom, keywordValue } from '../../../elixir/ir';
+import { type Call, type Capture, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { builderModules, changesetSteps, repoModule } from '../../../libraries/ecto';
 import { responseModules } from '../../../libraries/phoenix';
 import { isRepoCall } from './commits';
+import { isPlainInsert } from './plain-inserts';
 import { redisCommandOf } from './stores';
 
 export interface Effect {
@@ -60,7 +62,9 @@ export function stepAround(code: Code, update: ExprInFile, own: readonly Expr[] 
     });
     return kindsRunBy(code, start, skipped).map((kind) => ({ kind, isEarly }));
   };
-  const effects = seen.size > maxFunctions ? [{ kind: 'unknown', isEarly: true } as const] : [...effectsOn(true), ...effectsOn(false)];
+  const references = sites.map(([e]) => e);
+  const isUnknown = seen.size > maxFunctions || [...seen].some((def) => mayHaveHiddenCallers(code, def, references));
+  const effects = isUnknown ? [{ kind: 'unknown', isEarly: true } as const] : [...effectsOn(true), ...effectsOn(false)];
   return { sites, effects };
 }
 
@@ -119,8 +123,9 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): Effect['kind'] 
     case 'reads cache':
       return library.onMiss ? 'unknown' : 'reads';
     case 'inserts rows':
+      return e.kind === 'call' && isPlainInsert(code, file, e) ? 'inserts' : 'changes';
     case 'inserts job':
-      return e.kind === 'call' && !isUpsert(file, e) ? 'inserts' : 'changes';
+      return e.kind === 'call' ? 'inserts' : 'changes';
     case 'changes rows':
       return 'changes';
     case 'tells all nodes':
@@ -132,10 +137,4 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): Effect['kind'] 
     ? (statelessModules.has(e.module) && !statefulFunctions.test(e.name)) || statelessFunctions.test(calledName(e))
     : !e.receiver && (statelessImports.test(e.name) || changesetSteps.includes(e.name));
   return isStateless ? undefined : 'unknown';
-}
-
-function isUpsert(file: FileFacts, { args }: Call): boolean {
-  const options = args.at(-1);
-  const action = keywordValue(options && definitionOf(file, options), 'on_conflict');
-  return action !== undefined && !isAtom(action, 'nothing') && !isAtom(action, 'raise');
 }

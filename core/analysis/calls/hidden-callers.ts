@@ -1,0 +1,74 @@
+/** Detects callers that `referencesTo` cannot list. This parses other files, so it is used only for building edits. */
+
+import { type FileFacts, type FunctionDef, parentOf, textOf } from '../../elixir/facts';
+import { type Call, calledName, children, type Expr, isAlias, isAtom } from '../../elixir/ir';
+import { countSteps } from '../../elixir/step-budget';
+import { isOneOf } from '../../text/one-of';
+import type { Code } from '../summaries/project-code';
+import { definitionOf } from '../values/data-flow';
+import { acceptsArityOf } from './references';
+
+/** Whether the project may call `def` other than by `references`: through a computed module, by its name as a value, or in a macro. */
+export function mayHaveHiddenCallers(code: Code, def: FunctionDef, references: readonly Expr[]): boolean {
+  if (code.functionsNamed(`${def.module.name}.${def.name}`).find(({ arity }) => arity === def.arity)?.isPrivate) return false;
+  const naming = factsOf(code, code.filesWith([def.name]));
+  if (naming.some((file) => file.exprs.some((e) => !references.includes(e) && mayReferTo(file, e, def)))) return true;
+
+  // The name, or the module, may also reach an `apply` through variables.
+  const isNameLoose = naming.some((file) => file.exprs.some((e) => isLooseName(file, e, def)));
+  const applying = factsOf(code, [...code.filesNaming(def.module.name), ...(isNameLoose ? code.filesWith(['apply']) : [])]);
+  return [...new Set([...naming, ...applying])].some((file) =>
+    file.exprs.filter(isApplier).some(({ args }) =>
+      args.slice(0, -2).some((_, at) => {
+        const [module, name] = args.slice(at).map((arg) => definitionOf(file, arg));
+        const mayBeModule = isAlias(module, def.module.name) || (isNameLoose && isComputed(module));
+        return mayBeModule && (isComputed(name) || isAtom(name, def.name));
+      }),
+    ),
+  );
+}
+
+const factsOf = (code: Code, files: readonly { readonly path: string }[]): readonly FileFacts[] =>
+  files.flatMap(({ path }) => code.factsAt(path) ?? []);
+
+function mayReferTo(file: FileFacts, e: Expr, def: FunctionDef): boolean {
+  countSteps();
+  if (e.kind === 'quote')
+    return (
+      textOf(file, e.range)
+        .match(/(?<!defp? )\b\w+[?!]?(?=[(/])/g)
+        ?.includes(def.name) ?? false
+    );
+  if (e.kind === 'call' || e.kind === 'capture') {
+    const module = e.name === def.name && !e.module && e.receiver && acceptsArityOf(def, e) ? definitionOf(file, e.receiver) : undefined;
+    return isAlias(module, def.module.name) || isComputed(module);
+  }
+  if (!isLooseName(file, e, def)) return false;
+  const [module, args] = neighboursOf(file, e);
+  return isAlias(module, def.module.name) || (isComputed(module) && args?.kind === 'list');
+}
+
+/** Whether `e` is the function's name as a value that belongs to no other module. A route runs nothing but plugs before its action. */
+function isLooseName(file: FileFacts, e: Expr, def: FunctionDef): boolean {
+  const parent = isAtom(e, def.name) ? parentOf(file, e) : undefined;
+  if (!parent || (parent.kind === 'pair' && parent.key === e)) return false;
+  if (parent.kind === 'call' && parent.local && /^(?:get|post|put|patch|delete|options|head|match|live)$/.test(parent.name)) return false;
+  const [module] = neighboursOf(file, e);
+  return module?.kind !== 'alias' || module.name === def.module.name;
+}
+
+/** The values before and after `e` in a call, tuple, list or map: the module and the arguments, if `e` is a function's name. */
+function neighboursOf(file: FileFacts, e: Expr): readonly (Expr | undefined)[] {
+  const parent = parentOf(file, e);
+  const holder = parent?.kind === 'pair' ? parentOf(file, parent) : parent;
+  const values = (holder ? children(holder) : []).map((part) => (part.kind === 'pair' ? part.value : part));
+  const at = values.indexOf(e);
+  return [values[at - 1], values[at + 1]].map((value) => value && definitionOf(file, value));
+}
+
+const isComputed = (e: Expr | undefined): boolean =>
+  e !== undefined && !isOneOf(e.kind, 'alias', 'atom', 'integer', 'float', 'string', 'list', 'tuple', 'map', 'fn', 'capture');
+
+/** Whether `e` calls a function that can take `module, function, arguments`. */
+const isApplier = (e: Expr): e is Call =>
+  e.kind === 'call' && /\.(?:apply|spawn)\w*$|^(?:Task|:e?rpc)\.|^Function\.capture$/.test(calledName(e));
