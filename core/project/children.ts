@@ -25,6 +25,10 @@ export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
   return children.sort((a, b) => a.range.start - b.range.start || b.range.end - a.range.end);
 });
 
+/** Whether `e` reaches a supervisor of this file. Unlike `childrenIn`, it does not trust a name like `children`. */
+export const isSupervised = (file: FileFacts, e: Expr): boolean =>
+  traceBack(file, childFlow, supervisedListsIn(file)).visits.some((visit) => visit.e === e);
+
 /** Functions whose first argument is a child list. */
 export const childListFunctions: readonly string[] = [
   'Supervisor.start_link',
@@ -49,16 +53,18 @@ function moduleAndArguments(spec: Expr): readonly Expr[] {
 
 const traceAsLists = (...lists: readonly (Expr | undefined)[]): readonly ValuePart[] => withPath(lists, ['item']);
 
+const supervisedListsIn = (file: FileFacts): readonly ValuePart[] =>
+  childListFunctions.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => traceAsLists(args[0]));
+
 /** Returns the starting points of the search: arguments to supervisor functions, and variables and functions with names like `children`. */
 function childListRoots(file: FileFacts): readonly ValuePart[] {
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
-  const given = childListFunctions.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => traceAsLists(args[0]));
   const named = collect(file.exprs, (e) => (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name) ? e.value : []));
   const returned = functionsIn(file).flatMap((def) => {
     if (isName(def.name)) return traceAsLists(...bodiesOf(def));
     return withPath(def.name === 'child_spec' ? bodiesOf(def).filter((body) => startsOtherModule(body, def.module.name)) : [], []);
   });
-  return [...given, ...traceAsLists(...named), ...returned];
+  return [...supervisedListsIn(file), ...traceAsLists(...named), ...returned];
 }
 
 /** Whether a `child_spec` body starts a different module. A spec for the module itself is no evidence that anything starts it. */

@@ -1,13 +1,13 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { branchesAround, onlyCallOf, sameValue } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
-import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
+import { keyOf, type Value } from '../../analysis/values/evaluation/value';
+import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { type Expr, keywordValue } from '../../elixir/ir';
 import { packageOf } from '../../libraries/functions';
 import { connectionFunctions, functionKeys, packageOfStrategy } from '../../libraries/libcluster';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
-import { insertAt, replace } from '../../lint/edits/basic';
+import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
@@ -17,6 +17,7 @@ import { dependenciesLacking } from '../../project/missing-packages';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { isInLibclusterConfig, isTopologyFileUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isOneOf } from '../../text/one-of';
+import { checkSupervisorArguments } from './analysis/supervisor-argument';
 import { suggestClusterSupervisor, suggestPackage, suggestUniqueChildId, suggestUniqueTopologyName } from './edits/topology';
 
 export default {
@@ -29,7 +30,7 @@ export default {
   triggers: { words: ['topologies', 'Strategy', 'Cluster'] },
 
   *check(file, context) {
-    for (const argument of supervisorArgumentsIn(file)) yield* checkArgumentShape(file, argument);
+    yield* checkSupervisorArguments(file, context.project);
     for (const topology of topologiesIn(file)) yield* checkUndefinedCallbacks(file, topology, context.project);
     if (context.project) yield* checkMissingPackages(file, context.project);
     yield* checkDuplicateNames(file);
@@ -53,68 +54,7 @@ export default {
 const commentedSupervisorsIn = ({ comments }: FileFacts) =>
   comments.flatMap(({ text, range }) => (text.includes('Cluster.Supervisor') ? range : []));
 
-// --- the argument of the supervisor
-
-/** Returns the arguments passed to `Cluster.Supervisor` in child specs and calls. */
-const supervisorArgumentsIn = (file: FileFacts): readonly Expr[] => [
-  ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
-  ...collect(file.exprs, (e) => (isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor') ? tupleItems(e).slice(1) : [])),
-];
-
-function* checkArgumentShape(file: FileFacts, argument: Expr): Iterable<Finding> {
-  const value = evaluate(file, argument);
-  if (areTopologies(argument, value)) {
-    if (listOf(value).items.some(isOption)) {
-      const message =
-        'Invalid `Cluster.Supervisor` argument: it takes no keyword list of options, and crashes at startup. Write `[topologies, [name: …]]`.';
-      yield { range: argument.range, message };
-      return;
-    }
-    const title = 'Wrap the topologies in a list';
-    const isPairs = argument.kind === 'list' && argument.bare;
-    const edits = [insertAt(argument.range.start, '['), insertAt(argument.range.end, ']')];
-    yield {
-      range: argument.range,
-      message:
-        'Invalid `Cluster.Supervisor` argument: bare topologies crash it at startup. Wrap them in a list: `[topologies]` or `[topologies, options]`.',
-      ...(isPairs
-        ? { suggestions: () => suggestFix(title, insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')) }
-        : { fix: { title, edits } }),
-    };
-    return;
-  }
-  const [topologies, ...options] = argument.kind === 'list' ? argument.items : [];
-  const [first, last] = [options[0], options.at(-1)];
-  if (!topologies || topologies.kind === 'pair' || !first || !last || !options.every((option): option is Pair => option.kind === 'pair'))
-    return;
-  const range = { start: first.range.start, end: last.range.end };
-  const edits = [insertAt(range.start, '['), insertAt(range.end, ']')];
-  yield {
-    range,
-    message:
-      'Invalid `Cluster.Supervisor` argument: it crashes at startup unless the options are a nested list. Write `[topologies, [name: …]]`.',
-    fix: { title: 'Put the options in a list', edits },
-  };
-}
-
-/** Whether the argument is the bare topologies: a keyword list, or a config read or call result with a name like `topologies`. */
-function areTopologies(argument: Expr, value: Value): boolean {
-  if (value.kind === 'unknown') {
-    if (value.source?.kind === 'configuration') return /topolog/.test(value.source.key);
-    return value.expr.kind === 'call' && /topologies$/.test(nameOf(argument));
-  }
-  const { items, open } = listOf(value);
-  if (items.length === 0) return value.kind === 'list' && !open;
-  return items.every((item) => item.kind === 'tuple' && item.items[0]?.kind === 'atom');
-}
-
-/** Whether a keyword entry is an option for the supervisor, and not a topology, whose value is a list. */
-function isOption(entry: Value): boolean {
-  const [key, value] = entry.kind === 'tuple' ? entry.items : [];
-  return (key?.kind === 'atom' && isOneOf(key.value, 'topologies', 'name')) || value?.kind === 'atom';
-}
-
-const nameOf = (e: Expr): string => (e.kind === 'variable' || e.kind === 'call' || e.kind === 'attribute' ? e.name : '');
+// --- duplicates
 
 /** Reports duplicate topology names in one list. libcluster uses the name as the child id. */
 function* checkDuplicateNames(file: FileFacts): Iterable<Finding> {

@@ -8,7 +8,7 @@ import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
-import { childrenIn } from '../../project/children';
+import { childrenIn, isSupervised } from '../../project/children';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
@@ -91,8 +91,9 @@ function isUsedAsModule(file: FileFacts, alias: Expr): boolean {
   const isTuple = parent?.kind === 'tuple' && parts[0] === alias;
   const isApplied = isTuple || (parent?.kind === 'call' && /^(?:Kernel\.apply|:e?rpc\.\w+)$/.test(`${parent.module}.${parent.name}`));
   if (isApplied && next?.kind === 'atom' && third) return true;
-  const { start } = (isTuple ? parent : alias).range;
-  return (isTuple && next?.kind === 'list') || childrenIn(file).some(({ range }) => range.start === start);
+  if (!isTuple) return isSupervised(file, alias);
+  if (next?.kind === 'list') return next.items.some(({ kind }) => kind === 'pair') || isSupervised(file, parent);
+  return childrenIn(file).some(({ range }) => range.start === parent.range.start);
 }
 
 /** Reports each use of the old module `Horde.Supervisor`: in calls, child specs and `use`. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rules } from '../../../../core/rules/index';
 import { safetyOf } from '../../../../core/workspace/fixing';
-import { findingsOf, moduleFile } from '../../../support/variations';
+import { type Files, findingsOf, mixFile, moduleFile } from '../../../support/variations';
 
 /** For each finding of the rule: `safe` or `unsafe` for a fix, or else `suggestion` or `none`. */
 const editsIn = (rule: string, code: string): string =>
@@ -47,7 +47,7 @@ check('a lease that is sent or serialised keeps its clock', 'clock-wall-lease', 
   [lease('def handle_in("take", id, socket), do: {:reply, {:ok, LEASE}, socket}'), 'none'],
 ]);
 
-// The fix of each of these rules breaks the working code beside it.
+// The fix of each of these rules does harm to the code beside it.
 for (const [rule, harm, code] of [
   [
     'crdt-unknown-type-or-op',
@@ -59,11 +59,7 @@ for (const [rule, harm, code] of [
     'builds a row that only the first call can build',
     'def init, do: :ets.new(:leases, [:public, :named_table])\ndef claim(id, ttl \\\\ nil) do\nif :ets.member(:leases, id) do\n{:error, :taken}\nelse\n:ets.insert(:leases, {id, System.monotonic_time(:second) + ttl})\n:ok\nend\nend',
   ],
-  [
-    'horde-invalid-option',
-    'renames a process',
-    'def join(peer), do: for({name, members} <- [{Horde.Supervisor, [peer]}], do: Horde.Cluster.set_members(name, members))',
-  ],
+  ['horde-invalid-option', 'leaves an `init/1` that fails at boot', 'use Horde.Supervisor\ndef init(options), do: {:ok, options}'],
   ['libcluster-supervisor-wiring', 'wraps topologies twice', 'def child, do: {Cluster.Supervisor, Depot.Config.wrapped_topologies()}'],
   [
     'libcluster-supervisor-wiring',
@@ -116,6 +112,43 @@ check('Horde.Supervisor is reported as a module, and not as a name', 'horde-inva
   ['def child, do: %{id: Games, start: {Horde.Supervisor, :start_link, [[]]}}', 'unsafe'],
   ['def open(spec), do: Horde.DynamicSupervisor.start_child(Horde.Supervisor, spec)', ''],
   ['def members(nodes), do: for(node <- nodes, do: {Horde.Supervisor, node})', ''],
+  ['def join(peer), do: for({name, all} <- [{Horde.Supervisor, [peer]}], do: Horde.Cluster.set_members(name, all))', ''],
+  ['def pids do\nchildren = [Horde.Supervisor]\nEnum.map(children, &Process.whereis/1)\nend', ''],
+  ['def start do\nchildren = [Horde.Supervisor]\nSupervisor.start_link(children, strategy: :one_for_one)\nend', 'unsafe'],
+  ['def children(options), do: [{Horde.Supervisor, options}]', 'unsafe'],
+]);
+
+test('the argument of Cluster.Supervisor is reported only if it is bare', () => {
+  const countOf = (argument: string, others: Files) =>
+    findingsOf('libcluster-supervisor-wiring', {
+      ...moduleFile('Depot.Boot', `def child, do: {Cluster.Supervisor, ${argument}}`),
+      ...others,
+    }).length;
+  const [bare, read] = ['[main: [strategy: Cluster.Strategy.Gossip]]', 'Application.fetch_env!(:depot, :topologies)'];
+  const helper = (result: string) => moduleFile('Depot.Config', `def topologies, do: ${result}`);
+  const setting = (value: string) => ({
+    ...mixFile('{:libcluster, "~> 3.5"}'),
+    'config/config.exs': `config :depot, topologies: ${value}`,
+  });
+  for (const [value, count] of [
+    [bare, 1],
+    [`[${bare}, [name: Mesh]]`, 0],
+  ] as const) {
+    assert.equal(countOf('Depot.Config.topologies()', helper(value)), count);
+    assert.equal(countOf(read, setting(value)), count);
+    assert.equal(countOf('Depot.Config.topologies()', { ...helper(read), ...setting(value) }), count);
+  }
+  assert.equal(countOf('Depot.Config.topologies()', helper(`[${read}]`)), 0);
+  for (const argument of ['[]', '[Node.list(), name: Peers]']) {
+    assert.equal(countOf(argument, {}), 1);
+    assert.equal(countOf(argument, moduleFile('Cluster.Supervisor', 'use Supervisor')), 0);
+  }
+});
+
+check('a pair that a loop takes apart is no child', 'libcluster-supervisor-wiring', [
+  ['def all(t), do: for({module, extra} <- [{Cluster.Supervisor, []}], do: Supervisor.child_spec({module, [t]}, extra))', ''],
+  ['def all(t), do: Enum.map([{Cluster.Supervisor, []}], fn {module, extra} -> Supervisor.child_spec({module, [t]}, extra) end)', ''],
+  ['def all, do: for(child <- [{Cluster.Supervisor, []}], do: Supervisor.child_spec(child, []))', 'unsafe'],
 ]);
 
 check('options are not wrapped as topologies', 'libcluster-supervisor-wiring', [
