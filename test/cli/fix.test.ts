@@ -34,8 +34,8 @@ test('--fix applies safe fixes and reports what remains', async (t) => {
   assert.equal(read(cwd, 'a.ex'), safeAndUnsafeSource.replace(fixableSource, fixedSource));
   const again = await netsplit(['check', '--fix'], { cwd });
   assert.doesNotMatch(again.stderr, /fixed/);
-  assert.match(again.stderr, /^netsplit: no fix to apply, so no file was changed\.$/m);
-  assert.doesNotMatch(stderr, /no fix to apply/);
+  assert.match(again.stderr, /^netsplit: no safe fix to apply, so no file was changed\.$/m);
+  assert.doesNotMatch(stderr, /fix to apply/);
   assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': fixableSource }) })).status, 0);
 });
 

@@ -21,8 +21,10 @@ import { type ReportOptions, readReportOptions } from '../output/destinations';
 import type { Host } from '../terminal/host';
 
 const ownFlags: Flags = {
-  fix: { help: 'apply safe fixes, also to findings in the baseline, and report what remains' },
-  'unsafe-fixes': { help: 'with --fix or --diff: include fixes that need review' },
+  fix: {
+    help: 'apply fixes, also to findings in the baseline, and report what remains;\nwithout --unsafe-fixes, it only tidies suppression comments',
+  },
+  'unsafe-fixes': { help: 'with --fix or --diff: include the fixes that change code; review the result' },
   diff: { help: 'show what --fix or --apply-suggestion would change, without writing it' },
   'apply-suggestion': {
     value: 'PATH:LINE',
@@ -65,7 +67,7 @@ ${flagsAndExitStatusHelp(ownFlags, commonFlags)}
 
 Examples:
   netsplit check
-  netsplit check lib --fix
+  netsplit check lib --fix --unsafe-fixes
   netsplit check --diff --unsafe-fixes lib/my_app/lock.ex
   netsplit check --apply-suggestion lib/my_app/leader.ex:54
   netsplit check --format sarif > netsplit.sarif

@@ -97,7 +97,8 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeStaleTempFiles(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);
   notes.push(...unwritten);
-  if (parsed.has('fix') && !options.diff && linted.fixes.length === 0) host.note('no fix to apply, so no file was changed.');
+  if (parsed.has('fix') && !options.diff && linted.fixes.length === 0)
+    host.note(`no ${options.fixing === 'safe' ? 'safe ' : ''}fix to apply, so no file was changed.`);
   for (const note of notes) host.note(oneLine(describeNote(note)));
 
   const findings = options.diff ? linted.before : findingsAfterFixes(linted, unwritten);

@@ -32,7 +32,7 @@ async function fixAll(client: BaseLanguageClient): Promise<string> {
   const name = document.uri.path.split('/').at(-1);
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
-  if (!action) return `No safe fixes in ${name}. Other fixes and templates, if any, are in the light bulb menu.`;
+  if (!action) return `No safe fixes in ${name}. Fixes that change code are in the light bulb menu of each finding.`;
   const before = await findingsIn(client, uri);
   if (!(await applyCodeAction(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
   // The action merges all passes into one edit, so count the fixes by comparing the findings before and after.

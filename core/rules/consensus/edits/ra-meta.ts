@@ -185,7 +185,7 @@ function variableNameForResult({ module = '', name }: Call): string {
   return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
 }
 
-/** Returns a safe fix if every call reads the system time in milliseconds directly in `apply/3`, which is what `meta.system_time` holds. */
+/** Returns a fix if every call reads the system time in milliseconds directly in `apply/3`, which is what `meta.system_time` holds. */
 export function metaTimeFix(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
   const isSame = (call: Call): boolean =>
     /\.(?:system|os)_time$/.test(calledName(call)) &&
