@@ -58,7 +58,7 @@ export class Run {
   /** Puts the blocked connections in front of an error's message, since they may have caused it. */
   explain(error: unknown): unknown {
     if (error instanceof LabError && this.#blocked.length > 0 && !error.message.includes('--allow-host'))
-      error.message = `${blockedAccessAdvice(this.#blocked)} That may be why ${error.message}`;
+      error.message = `${blockedAccessAdvice(this.#blocked)} Try a flag first, since that may be why ${error.message}`;
     return error;
   }
 
