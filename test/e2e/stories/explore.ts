@@ -1,7 +1,9 @@
 /** Tests drills without a drill file on two real nodes: the idle application, explored calls, and a deploy. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { labEnv, mixExs, writeProject } from '../../support/lab';
 import { designPage as shown } from '../design-window';
@@ -168,4 +170,40 @@ step('a deploy drill starts from the picked tag, and asks to confirm only the ne
   await shown().getByText('Deployed from v1.0').waitFor();
   assert.match(String(await shown().locator('figcaption dl').first().textContent()), /old: v1\.0.*new: working tree/);
   await workbench.picture('deploy-passed');
+});
+
+step('the buttons after a blocked connection add the host to a setting, and run the drill again', async () => {
+  let connections = 0;
+  const store = createServer((client) => ++connections && client.destroy()).listen(0, '127.0.0.1');
+  await once(store.unref(), 'listening');
+  const { port } = store.address() as AddressInfo;
+  const host = `127.0.0.1:${port}`;
+  writeProject(poll('{:global, {:poll, id}}', `def sync, do: elem(:gen_tcp.connect({127, 0, 0, 1}, ${port}, []), 0)`), folder);
+  writeProject({ 'test/netsplit/poll.drill.exs': 'drill "synced" do\n  observe Poll.sync()\nend\n' }, folder);
+  await closeDrillPage();
+  await workbench.run('Test: Refresh Tests');
+  await expand('poll.drill.exs');
+  for (const [choice, setting] of [
+    ['Ignore', 'netsplit.lab.ignoreHosts'],
+    ['Allow', 'netsplit.lab.allowHosts'],
+  ] as const) {
+    await setFolderSettings(`before ${choice}`, {
+      'netsplit.drill.arguments': ['--nodes', '2', '--scenario', 'boot'],
+      'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+    });
+    await runItem('synced');
+    await answer('Run');
+    await workbench.messages().getByText(`The lab blocked connections to ${host} (from lib/poll.ex:8)`).waitFor(labTimeout);
+    await workbench.picture('blocked-host');
+    await workbench.page.getByRole('button', { name: `${choice} and Run Again` }).click();
+    await dialog().getByText(`${setting}: ${host}`).waitFor();
+    assert.equal(connections, 0);
+    await workbench.picture('blocked-host-confirmation');
+    await answer('Run');
+    await row('synced').locator('.codicon-testing-passed-icon').waitFor(labTimeout);
+    await progress().waitFor({ ...labTimeout, state: 'hidden' });
+    assert.deepEqual(JSON.parse(readFileSync(path.join(folder, '.vscode/settings.json'), 'utf8'))[setting], [host]);
+    assert.equal(connections > 0, choice === 'Allow');
+  }
+  store.close();
 });
