@@ -31,6 +31,12 @@ defmodule Routes do
 
     true = Enum.all?(connections, &match?({:error, _}, &1))
     :ok = :gen_udp.send(udp, @loopback, port("METRICS"), "x")
+    # As Statix sends. Later versions of OTP do not accept this command.
+    if System.otp_release() == "25" do
+      Port.command(udp, [<<1, port("METRICS")::16, 127, 0, 0, 1, 0::32>>, "x"])
+      :ok = receive(do: ({:inet_reply, ^udp, reply} -> reply))
+    end
+
     :ok = :gen_udp.connect(udp, @loopback, port("METRICS"))
     :ok = :gen_udp.send(udp, "x")
     :ok = :socket.sendto(datagram, "x", %{address | port: port("METRICS")})

@@ -41,6 +41,27 @@ defmodule Netsplit.Fence.Network do
     refusal(module, name, socket, rest) || apply(module, name, [socket | rest])
   end
 
+  @doc """
+  Whether a command to a port is a datagram that the fence drops. Up to OTP 25, StatsD clients such
+  as Statix write the address and the data to a UDP port themselves.
+  """
+  @spec drops_command?(port | nil, iodata) :: boolean
+  def drops_command?(socket, data) do
+    with true <- is_port(socket) and type(socket) == :dgram,
+         {_ip, port} = address when port > 0 <- command_address(IO.iodata_to_binary(data)) do
+      refusal_at(socket, :sendto, normalize(address)) != nil
+    else
+      _other_command -> false
+    end
+  end
+
+  defp command_address(<<1, port::16, a, b, c, d, _::binary>>), do: {{a, b, c, d}, port}
+
+  defp command_address(<<2, port::16, ip::binary-16, _::binary>>),
+    do: {List.to_tuple(for <<part::16 <- ip>>, do: part), port}
+
+  defp command_address(_command), do: nil
+
   # A Unix socket is a file, unless its name is abstract.
   defp map_path({:local, path}, map), do: {:local, map_file(path, map)}
 

@@ -5,7 +5,7 @@ defmodule Netsplit.Fence.Programs do
   """
 
   alias Netsplit.{Fence, Patch}
-  alias Netsplit.Fence.{Disk, Proxy}
+  alias Netsplit.Fence.{Disk, Network, Proxy}
 
   # These drivers access nothing outside, or are checked by `Netsplit.Fence.Network`.
   @harmless_drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
@@ -31,9 +31,20 @@ defmodule Netsplit.Fence.Programs do
   end
 
   def call(:erts_internal, :port_command, [port, data, flags]) do
-    if Fence.may_send?(if is_atom(port), do: Process.whereis(port), else: port),
-      do: :erts_internal.port_command(port, data, flags),
-      else: :badarg
+    target = if is_atom(port), do: Process.whereis(port), else: port
+
+    cond do
+      not Fence.may_send?(target) ->
+        :badarg
+
+      # The sender waits for the driver's reply.
+      Network.drops_command?(target, data) ->
+        send(self(), {:inet_reply, target, :ok})
+        true
+
+      true ->
+        :erts_internal.port_command(port, data, flags)
+    end
   end
 
   defp open_program({kind, name}, settings) when kind in [:spawn, :spawn_executable] do
