@@ -16,6 +16,7 @@ const labelTables = [
   'recent-findings.tsv',
   'small-findings.tsv',
   'ordinary-findings.tsv',
+  'second-node-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

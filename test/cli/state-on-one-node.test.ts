@@ -78,5 +78,7 @@ test("the message follows the caller's file, also from the cache", async (t) => 
   assert.equal(await messageWith(page('Game.open(id)', 'item')), 'none');
   assert.match(await messageWith(project['lib/page.ex']), /another node starts a second copy of `Game`/);
   assert.match(await messageWith(page('Game.open(:rand.uniform(99))', 'Game.add(id, item)')), /"not found" for a running `Game`\./);
+  const stored = page('{Game.open(Repo.insert!(%Row{}).id), Game.open(Repo.one(Row).id)}', 'Game.add(id, item)');
+  assert.match(await messageWith(stored), /or starts a second copy/);
   assert.equal(await messageWith(page('Game.open(self())', 'Game.add(self(), item)')), 'none');
 });

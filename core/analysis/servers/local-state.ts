@@ -1,12 +1,13 @@
 /** Decides whether a server that is found by a key holds state that requests on different nodes are meant to share. */
 
-import { firstFound } from '../../elixir/facts';
+import { type FileFacts, firstFound, functionClauseOf, parentOf } from '../../elixir/facts';
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { broadcastPattern, knownBehaviours } from '../../libraries/functions';
 import { connectionFunctionPattern } from '../../libraries/http-clients';
 import type { Place } from '../../text/positions';
 import {
   type CallSite,
+  callersOfFunction,
   callSitesInFunction,
   defineCallSearch,
   findInFunction,
@@ -57,7 +58,7 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
   const starts = startsOf(code, server.module);
   const starters = requestsReaching(code, starts, { throughServers: true });
   const broadcast = broadcastOf(code, server, writers);
-  if (starters.length === 0 && !broadcast) return undefined;
+  if (starters.length === 0 && (!broadcast || isNeverStarted(code, server, starts))) return undefined;
 
   const origins = keyOriginsOf(code, server, name);
   const exempt = (why: NonNullable<LocalState['exemption']>['why'], place: Place | undefined) => place && { ...place, why };
@@ -73,6 +74,20 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
     exempt('routed', routingOf(code, uses));
   return { name, writer, starter: onDemand ?? starters[0], broadcast, symptom, exemption };
 }
+
+/** Whether only an uncalled `start_link` starts the server, and no code has its module as a value, which a supervisor could get. */
+const isNeverStarted = (code: Code, { module }: Server, starts: readonly CallSite[]): boolean =>
+  starts.length > 0 &&
+  starts.every(({ function: fn }) => fn.name === 'start_link' && callersOfFunction(code, fn).length === 0) &&
+  code.filesNaming(module).every(({ path }) => !code.gatherIn(path, moduleValuesIn).includes(module));
+
+/** Leaves out a name in a directive or before a dot, which has no parent, a struct's name, and a module's own in its `start_link`. */
+const moduleValuesIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => {
+    if (e.kind !== 'alias' || [undefined, 'map'].includes(parentOf(file, e)?.kind)) return [];
+    const def = functionClauseOf(file, e)?.def;
+    return def?.name === 'start_link' && def.module.name === e.name ? [] : e.name;
+  });
 
 /** Whether the request starts the server when a page or connection opens, or just before it uses it. */
 const startsOnDemand = ([request]: RequestPath, writers: readonly RequestPath[]): boolean =>

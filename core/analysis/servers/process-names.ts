@@ -95,7 +95,7 @@ export const targetsOf = (code: Code, path: string, id: number): readonly Proces
 /**
  * - `own`: the node, the process or the page that starts the server, or a new reference. Nobody else asks for such a key.
  * - `new`: generated for this start.
- * - `given`: a callback or a request handler receives it.
+ * - `given`: a callback or a request handler receives it, or it is read from the database.
  */
 export type KeyOrigin = 'own' | 'new' | 'given';
 
@@ -104,6 +104,7 @@ const keyOrigins = defineFlow<KeyOrigin>('keys of servers', {
     if (path[0] === everything && isOwnIdentity(file, e)) return 'own';
     if (e.kind === 'call' && hasAnyEffect(e, 'draws at random', 'reads wall clock', 'inserts rows')) return 'new';
     if (calledName(e) === 'System.unique_integer') return 'new';
+    if (e.kind === 'call' && hasAnyEffect(e, 'reads rows')) return 'given';
     const { def, clause } = parameterAt(file, e)?.owner ?? {};
     return (def?.callback ? def.name !== 'init' : behaviourFromParameter(clause?.patterns[0])) ? 'given' : undefined;
   },

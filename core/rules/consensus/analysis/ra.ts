@@ -42,6 +42,7 @@ const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[
   { reads: /^:ets\.(?:lookup|member|match|select|foldl)/, writes: /^:ets\.(?:insert|delete|update_)/ },
   { reads: /^Process\.get$/, writes: /^Process\.put$/ },
   { reads: /^File\.(?:read|stat|ls|exists)/, writes: /^File\.(?:write|rm|mkdir|cp|rename|touch)/ },
+  { reads: /^:rocksdb\.get$/, writes: /^:rocksdb\.(?:put|delete|write)/ },
 ];
 
 /**
@@ -54,15 +55,21 @@ export function isReplicaStorageCall(file: FileFacts, machine: ModuleDef, call: 
   return replicaStoresOf(machine, file).some(({ reads, writes }) => isToLocalServer || reads.test(name) || writes.test(name));
 }
 
-const storeWriteSearches = localStores.map(({ reads, writes }) => ({
-  reads,
-  search: defineCallSearch(/:ets\.|Process\.put|File\./, (_code, { calls }) => writes.test(calls)),
-}));
+const searchFor = (functions: RegExp) =>
+  defineCallSearch(/:ets\.|Process\.(?:get|put)|File\.|:rocksdb\./, (_code, { calls }) => functions.test(calls));
 
-/** Whether the function named `read` reads a kind of store that `apply/3` writes, in any module. */
+const storeSearches = localStores.map(({ reads, writes }) => ({ reads, reading: searchFor(reads), writing: searchFor(writes) }));
+
+/**
+ * Whether the function named `read` reads a kind of store that `apply/3` writes, in any module. A GenServer may be part of a store that
+ * `apply/3` both writes and reads.
+ */
 export function isWrittenByMachine(code: Code, file: FileFacts, machine: ModuleDef, read = ''): boolean {
-  const search = storeWriteSearches.find(({ reads }) => reads.test(read))?.search;
-  return !!search && clausesOf(findFunction(machine, 'apply', 3)).some(({ body }) => findInExpr(search, code, file, body));
+  const applies = (search: ReturnType<typeof searchFor>): boolean =>
+    clausesOf(findFunction(machine, 'apply', 3)).some(({ body }) => findInExpr(search, code, file, body));
+  return storeSearches.some(
+    ({ reads, reading, writing }) => (reads.test(read) || (read === 'GenServer.call' && applies(reading))) && applies(writing),
+  );
 }
 
 const replicaStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
