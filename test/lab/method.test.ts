@@ -12,7 +12,7 @@ const exampleWith = (text: string) => examples.find((example) => example.include
 
 /** Runs the skill's command on its example file, and on `more` files, in a copy of `project`. Returns the report of the failure. */
 async function reproduce(command: string, project: string, more: Files = {}): Promise<string> {
-  const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} .* (\\S+\\.exs))$`, 'm').exec(skillMarkdown()) ?? [];
+  const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} (\\S+\\.exs))$`, 'm').exec(skillMarkdown()) ?? [];
   const cwd = writeProject({ [file]: exampleWith(`\n${command} "`), ...more });
   cpSync(project, cwd, { recursive: true });
   const args = [bundle, ...line.split(' '), ...Object.keys(more)];

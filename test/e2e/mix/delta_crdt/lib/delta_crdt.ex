@@ -3,7 +3,7 @@ defmodule DeltaCrdt do
   A stand-in for the Hex package, which CI cannot fetch: an add-wins map that replicates between
   real nodes, behind the functions that generated code calls.
 
-  It sends its whole state, so it has none of the library's deltas, Merkle trees or `max_sync_size`.
+  It sends its whole state, so it has no deltas or Merkle trees, and ignores `max_sync_size`.
   """
 
   use GenServer
@@ -32,7 +32,8 @@ defmodule DeltaCrdt do
   def init(options) do
     send(self(), {:sync, Keyword.get(options, :sync_interval, @sync_interval)})
     on_diffs = Keyword.get(options, :on_diffs, & &1)
-    {:ok, %{id: make_ref(), entries: %{}, clock: %{}, neighbours: [], on_diffs: on_diffs}}
+    state = %{id: make_ref(), entries: %{}, clock: %{}, neighbours: [], on_diffs: on_diffs}
+    {:ok, Map.put(state, :max_sync_size, Keyword.get(options, :max_sync_size, 200))}
   end
 
   @impl true

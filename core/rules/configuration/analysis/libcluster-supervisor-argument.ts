@@ -19,22 +19,22 @@ export function* checkSupervisorArguments(file: FileFacts, project: ProjectFacts
 }
 
 /** Returns the arguments passed to `Cluster.Supervisor` in child specs and calls. */
-const supervisorArgumentsIn = (file: FileFacts): readonly Expr[] => [
-  ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
-  ...collect(file.exprs, (e) =>
-    isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor') && !isTakenApart(file, e) ? tupleItems(e).slice(1) : [],
-  ),
-];
+function supervisorArgumentsIn(file: FileFacts): readonly Expr[] {
+  const tuples = file.exprs.filter((e) => isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor'));
+  const plainData = new Set<Expr | undefined>(tuples.length > 0 ? listsTakenApartIn(file) : []);
+  return [
+    ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
+    ...tuples.filter((tuple) => !plainData.has(parentOf(file, tuple))).flatMap((tuple) => tupleItems(tuple).slice(1)),
+  ];
+}
 
-/** Whether a loop splits the tuple into its parts, so that it is no child spec. */
-function isTakenApart(file: FileFacts, tuple: Expr): boolean {
-  const isItsList = (e: Expr | undefined): boolean => e !== undefined && definitionOf(file, e) === parentOf(file, tuple);
+/** Returns the lists whose tuples a loop splits into their parts, so that they are no child specs. */
+function listsTakenApartIn(file: FileFacts): readonly Expr[] {
   const splits = (e: Expr): boolean => e.kind === 'fn' && e.clauses.every(({ patterns }) => patterns[0]?.kind === 'tuple');
-  return file.exprs.some((e) =>
-    e.kind === 'arrow'
-      ? e.pattern.kind === 'tuple' && isItsList(e.value)
-      : e.kind === 'call' && e.module === 'Enum' && e.args.some(splits) && isItsList(e.args[0]),
-  );
+  return collect(file.exprs, (e) => {
+    if (e.kind === 'arrow') return e.pattern.kind === 'tuple' ? [e.value] : [];
+    return e.kind === 'call' && e.module === 'Enum' && e.args.some(splits) ? e.args.slice(0, 1) : [];
+  }).map((list) => definitionOf(file, list));
 }
 
 /** Whether the argument comes from a function or a setting that holds `[topologies, …]`, whatever its name says. */
