@@ -7,7 +7,7 @@ let spellings: readonly string[] = [];
 const minStartLength = 6;
 
 /** What follows a text that the agent, or Elixir's `inspect`, has shortened. */
-const cutMark = /^(?:…|\\*" <> \.\.\.)/;
+const cutMark = /^(?:\u2026|\\*" <> \.\.\.)/;
 
 const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
 

@@ -42,10 +42,10 @@ test('symlinks to devices and named pipes are not read', { skip: isWindows }, as
 
 test('nothing is written through a link that leads out of the project', { skip: isWindows }, async (t) => {
   const outside = directory(t, { 'precious.md': 'mine' });
-  const cwd = directory(t, { 'a.ex': elapsedSource, 'docs/.keep': '' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'docs/.keep': '', 'known.json': '' });
   symlinkSync(path.join(outside, 'precious.md'), path.join(cwd, 'link.md'));
   symlinkSync(outside, path.join(cwd, 'linked'));
-  symlinkSync('../a.ex', path.join(cwd, 'docs/inside.json'));
+  symlinkSync('../known.json', path.join(cwd, 'docs/inside.json'));
   const refused: readonly (readonly string[])[] = [
     ['check', '--output-file', 'json:link.md'],
     ['check', '--output-file', 'json:linked/new.json'],
@@ -61,7 +61,7 @@ test('nothing is written through a link that leads out of the project', { skip: 
   assert.deepEqual(readdirSync(outside).sort(), ['.git', 'precious.md']);
   assert.equal(read(outside, 'precious.md'), 'mine');
   assert.equal((await netsplit(['check', '--write-baseline', 'docs/inside.json'], { cwd })).status, 0);
-  assert.match(read(cwd, 'a.ex'), /^\{\n {2}"version": 1,/);
+  assert.match(read(cwd, 'known.json'), /^\{\n {2}"version": 1,/);
 });
 
 test('a failed write leaves the existing report or baseline intact', { skip: isWindows }, (t) => {

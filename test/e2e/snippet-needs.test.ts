@@ -179,7 +179,7 @@ umbrellaStep('the wizard asks for an application too', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
   await chooseKind('Replicated state');
   await answer('Which application starts it?', 'apps/store');
-  await createFiles('Do nodes keep their names', 'while disconnected', 'Can the nodes connect');
+  await createFiles('Do nodes keep their names', 'while disconnected');
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
   await workbench.run('Notifications: Clear All Notifications');
