@@ -72,8 +72,10 @@ test('A failure says what happened, on which nodes and when', () => {
     verdictOf('delta-crdt', 'inventory'),
     'Unsafe: Bob and Carl both bought the last socks. The requests of Bob (n5, 4.5 s) and Carl (n2, 4.7 s) were accepted. At 4.7 s the network was cut (n1 n2 | n3 n4 n5).',
   );
+  // The generated type orders writes by the wall clock, and the library's by uptime.
+  assert.match(verdictOf('delta-crdt', 'configuration'), /^Safe: The last change is kept\./);
   assert.match(
-    verdictOf('delta-crdt', 'configuration'),
+    verdictOf('later-write-loses', 'configuration'),
     /^Unsafe: The last change of the limit, to 30, was lost\. n2 confirmed it at 4\.7 s\. .* have 20, written on n5 at 4\.5 s\./,
   );
   assert.match(
@@ -294,7 +296,7 @@ test('Each kind has a valid text for each of 20 successive requests', () => {
   }
 });
 
-test('Every simulated option that scores 6 or more for a kind keeps its guarantee in a partition, or says what it gives up', () => {
+test('Every simulated option that scores 6 or more for a kind keeps its guarantee in a partition', () => {
   const broken: string[] = [];
   for (const [kind, { fits }] of Object.entries(decidedKinds as Readonly<Record<string, DecidedKind>>)) {
     for (const [option, [score, why]] of Object.entries(fits)) {
@@ -302,8 +304,7 @@ test('Every simulated option that scores 6 or more for a kind keeps its guarante
       if (scenario && judge(scenario, simulate(scenario)).state !== 'kept') broken.push(`${kind} ${option}: ${why}`);
     }
   }
-  // It has this score only if both sides must accept changes, and then no design can keep both.
-  assert.match(broken.join('\n'), /^configuration delta-crdt: .* You give up .* one of two concurrent changes\.$/);
+  assert.deepEqual(broken, []);
 });
 
 test('no run that is called safe draws two leaders', () => {
