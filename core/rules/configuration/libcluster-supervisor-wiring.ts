@@ -17,7 +17,7 @@ import { dependenciesLacking } from '../../project/missing-packages';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { isInLibclusterConfig, isTopologyFileUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isOneOf } from '../../text/one-of';
-import { checkSupervisorArguments } from './analysis/libcluster-supervisor-argument';
+import { checkSupervisorArguments } from './edits/libcluster-supervisor-argument';
 import { suggestClusterSupervisor, suggestPackage, suggestUniqueChildId, suggestUniqueTopologyName } from './edits/topology';
 
 export default {
