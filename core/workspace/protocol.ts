@@ -155,7 +155,7 @@ export interface FileStatus {
   readonly configurationErrors?: number;
   /** Whether the project has more than `netsplit.maxFiles` files, so rules that need the whole project report nothing. */
   readonly projectTooLarge?: boolean;
-  /** Set once the default scan of the file's project has begun. */
+  /** Set once the default scan of the file's project has begun, or if another scan could not fully check one of its files. */
   readonly project?: ProjectStatus;
   /** How long linting the latest text took, in milliseconds. */
   readonly took?: number;

@@ -316,6 +316,20 @@ test('Check All Files adds the infos of closed files', async (t) => {
   assert.deepEqual([listed(), await status('mix.exs')], [['lib/minor/vote.ex', 'lib/vote.ex'], undefined]);
 });
 
+test('after Check All Files, the status still lists a closed file that gets a syntax error', async (t) => {
+  const folder = folderWith(t, shop);
+  const { editor, problems, status } = await scanned(t, folder);
+  await Promise.all([editor.connection.sendRequest(lintWorkspace, {}), problems.pull()]);
+  const uri = uriOf(folder, 'lib/vote.ex');
+  const uncheckedWith = async (text: string) => {
+    write(folder, { 'lib/vote.ex': text });
+    await Promise.all([problems.pull(), editor.changeFiles([{ uri, type: FileChangeType.Changed }])]);
+    return (await status('mix.exs'))?.unchecked.map((file) => file.uri);
+  };
+  assert.deepEqual(await uncheckedWith('defmodule Shop.Vote do\n'), [uri]);
+  assert.equal(await uncheckedWith(election), undefined);
+});
+
 test('a browser and a virtual workspace are not offered workspace diagnostics', async (t) => {
   const folder = uriOf(folderWith(t, shop));
   for (const [transport, uri, isOffered] of [

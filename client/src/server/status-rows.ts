@@ -58,7 +58,7 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   };
 }
 
-/** Shows how far the file's project has been checked. Returns undefined unless `netsplit.workspaceDiagnostics` is `project`. */
+/** Shows how far the file's project has been checked. Returns undefined if the server has no status for it. */
 export function projectRow({ project, projectTooLarge }: FileStatus): StatusRow | undefined {
   if (!project) return undefined;
   const { state, files, errors, warnings, unchecked } = project;

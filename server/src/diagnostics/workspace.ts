@@ -50,7 +50,7 @@ export interface WorkspaceDiagnostics extends Pick<Holds, 'yieldTo' | 'pause'> {
   closed(uri: string): Promise<void>;
   /** Sets whether a tab shows an open document. Without one, its file is reported as a closed one. */
   setTab(uri: string, hasTab: boolean): void;
-  /** Undefined unless a scan of the scope `project` covers the project at `root`. */
+  /** Undefined unless a scan covers the project at `root`. Scopes other than `project` have a status only if a file is not fully checked. */
   statusOf(root: string): Promise<ProjectStatus | undefined>;
   /** What the last scan found in a file; nothing if that scan is stale. */
   diagnosticsOf(uri: string): readonly Diagnostic[];
@@ -273,7 +273,12 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions): Workspace
       const document = files.document(normalizedPathOf(URI.parse(uri)));
       if (document) hidden[hasTab ? 'delete' : 'add'](document);
     },
-    statusOf: async (root) => ((await workspaceFiles.scope()) === 'project' ? statuses.get(root) : undefined),
+    async statusOf(root) {
+      const scope = await workspaceFiles.scope();
+      if (scope === 'project') return statuses.get(root);
+      const status = statusBelow(root, [...results.values()], 'checked');
+      return scope !== 'off' && status.unchecked.length > 0 ? status : undefined;
+    },
     diagnosticsOf: (uri) => (scanned === generation ? (resultOf(uri)?.whileClosed ?? []) : []),
     async pull({ previousResultIds }, token, progress) {
       // A client may pull at each refresh without cancelling, so a pull that still waits gives way to the next.
