@@ -213,19 +213,6 @@ test('a Repo gets a scratch database when Ecto comes from ERL_LIBS, and not from
   assert.match(JSON.stringify(await nodes[0]!.eval('Shop.Repo.query!("SELECT current_database()::text").rows')), /netsplit_/);
 });
 
-test("the project's own databases were never written to, dropped or connected to", async () => {
-  for (const name of sentinels)
-    assert.equal(psql(postgres, name, 'SELECT count(*), (SELECT count(*) FROM pg_stat_user_tables) FROM notes'), '0|1', name);
-  const connections = [...(await postgres.stop()).matchAll(/connection authorized: user=(?:app|reader) database=(\w+)/g)].map(
-    ([, name]) => name!,
-  );
-  assert.ok(connections.some((name) => name.startsWith('netsplit_')));
-  assert.deepEqual(
-    connections.filter((name) => sentinels.includes(name)),
-    [],
-  );
-});
-
 test('a migration reaches its scratch database, but no other service and no outside file', async (t) => {
   const outside = path.join(writeProject({ upload: 'mine' }), 'upload');
   let connections = 0;
@@ -245,4 +232,17 @@ test('a migration reaches its scratch database, but no other service and no outs
   t.after(() => lab.close());
   assert.deepEqual([(await lab.database!.rows()).notes, connections, readFileSync(outside, 'utf8')], [[{ text: 'migration' }], 0, 'mine']);
   assert.match(lab.notices.join(), new RegExp(`from priv/repo/migrations/1_notes.exs:5, .* --allow-host 127.0.0.1:${port}`));
+});
+
+test("the project's own databases were never written to, dropped or connected to", async () => {
+  for (const name of sentinels)
+    assert.equal(psql(postgres, name, 'SELECT count(*), (SELECT count(*) FROM pg_stat_user_tables) FROM notes'), '0|1', name);
+  const connections = [...(await postgres.stop()).matchAll(/connection authorized: user=(?:app|reader) database=(\w+)/g)].map(
+    ([, name]) => name!,
+  );
+  assert.ok(connections.some((name) => name.startsWith('netsplit_')));
+  assert.deepEqual(
+    connections.filter((name) => sentinels.includes(name)),
+    [],
+  );
 });
