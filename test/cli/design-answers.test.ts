@@ -3,26 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decide as decideTool } from '../../cli/src/assistant/tools';
 import { directory, netsplit, read, write } from './netsplit';
-
-const shop = {
-  'mix.exs': `defmodule Shop.MixProject do
-  use Mix.Project
-  def project, do: [app: :shop, deps: deps()]
-  def application, do: [mod: {Shop.Application, []}]
-
-  defp deps do
-    []
-  end
-end
-`,
-  'lib/shop/application.ex': `defmodule Shop.Application do
-  def start(_type, _args) do
-    children = []
-    Supervisor.start_link(children, strategy: :one_for_one)
-  end
-end
-`,
-};
+import { base as shop } from './requirements-files';
 
 const workload = (kind: string, name = 'shop') => `apiVersion: apps/v1
 kind: ${kind}
