@@ -167,6 +167,8 @@ export interface Finding {
   readonly fix?: Fix;
   /** Builds the suggestions, best first. Called on demand, after `check` has returned. */
   readonly suggestions?: () => readonly Suggestion[];
+  /** Finds the code that prevents a suggestion, for `--why` and the hover. Called on demand, if there are no suggestions. */
+  readonly whyNoEdit?: () => RelatedPlace | undefined;
   /** Conditions on the rest of the project. The finding is dropped if any of them holds, or if there is no project to check them in. */
   readonly unless?: readonly Condition[];
   /** The guard that makes this code correct. The finding is not reported, and `--why` names the guard. */

@@ -3,7 +3,7 @@ import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
 import type { Refusal } from '../lint/gate/change';
 import { type LintFinding, type RuleFailure, ruleBudget } from '../lint/linter';
-import type { SuggestedEdit, Suggestion } from '../lint/rule';
+import type { RelatedPlace, SuggestedEdit, Suggestion } from '../lint/rule';
 import { type PreparedSuggestion, prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { codeOf, elixirCells, isNotebook, staysInCells } from '../text/livebook';
@@ -65,6 +65,17 @@ export function prepareAllSuggestions(
     if ('reason' in prepared) onRefusal?.(prepared, index);
     return 'edits' in prepared && staysInCells(settings.path, text, prepared.edits) ? prepared : [];
   });
+}
+
+/** Returns the code that prevents the finding's suggestions, if its rule can name it. A failure was already reported for the suggestions. */
+export function obstacleOf({ whyNoEdit }: LintFinding): RelatedPlace | undefined {
+  let obstacle: RelatedPlace | undefined;
+  try {
+    withBudget(ruleBudget, () => void (obstacle = whyNoEdit?.()));
+  } catch {
+    return undefined;
+  }
+  return obstacle;
 }
 
 /** The `line_length` of the nearest `.formatter.exs` in the project. */

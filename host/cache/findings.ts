@@ -12,7 +12,7 @@ export interface StoredResult {
 
 /** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */
 export function toStoredResult({ findings, suppressed, failures }: LintResult): StoredResult | undefined {
-  const plain = ({ rule, suggestions: _, unless: __, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
+  const plain = ({ rule, suggestions: _, unless: __, whyNoEdit: ___, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
   if (!failures.every(isCap)) return undefined;
   const caps = failures.map(({ rule, error }) => ({ rule: rule.id, error }));
   return { findings: findings.map(plain), suppressed: suppressed.map(plain), caps };

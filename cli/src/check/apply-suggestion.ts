@@ -49,6 +49,12 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
   const chosen = choice === undefined ? preferred : choices[choice - 1];
   if (choices.length === 0) {
     const here = inFile.find((one) => one.line === line);
+    const obstacle = here?.finding.obstacle;
+    if (obstacle) {
+      const { path: file = shown, range, message } = obstacle;
+      const at = `${file}:${regionOf(before, file, range).start.line}`;
+      throw new Failure(oneLine(`the finding at ${place} has no edit because of ${at}: ${message} ${adviceFor(here.finding)}`));
+    }
     if (here) throw new Failure(`the finding at ${place} has no edit. ${adviceFor(here.finding)}`);
     const lines = [...new Set(editable.map((one) => one.line))];
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';

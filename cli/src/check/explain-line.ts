@@ -61,9 +61,10 @@ function describeLineResults(
   };
   const found = result.findings
     .filter(isHere)
-    .flatMap(({ rule, severity, message, related = [], refusals = [] }) => [
+    .flatMap(({ rule, severity, message, related = [], refusals = [], obstacle }) => [
       `${rule.id} (${severity}): ${message}`,
       ...related.map((one) => `  ${place(one)}: ${one.message}`),
+      ...(obstacle ? [`  There is no quick fix because of ${place(obstacle)}: ${obstacle.message}`] : []),
       ...refusals.map(({ title, reason }) => `  The edit "${title}" is not offered: it ${reason}.`),
     ]);
   const off = result.suppressed

@@ -7,7 +7,7 @@ import type { ReadProblem } from '../../../core/text/problem';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile, Linter } from '../../../core/workspace/linting';
-import { prepareUserSuggestions, type SuggestionFormatting } from '../../../core/workspace/suggestions';
+import { obstacleOf, prepareUserSuggestions, type SuggestionFormatting } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
 import type { ReportedFinding } from '../output/report';
 
@@ -58,7 +58,7 @@ function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionForma
   const { result } = linted;
   const failures = [...result.failures];
   const findings = result.findings.map((finding, index): ReportedFinding => {
-    const { suggestions: _, ...plain } = finding;
+    const { suggestions: _, whyNoEdit: __, ...plain } = finding;
     const isOffered = formatting && index < maxFindingsWithSuggestions;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
     const refusals = [...(finding.refusals ?? [])];
@@ -66,7 +66,8 @@ function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionForma
     const preparedSuggestions = isOffered
       ? prepareUserSuggestions(formatting, finding, linted, (failure) => failures.push(failure), refuse)
       : [];
-    return { ...plain, ...design, preparedSuggestions, ...(refusals.length > 0 && { refusals }) };
+    const obstacle = isOffered && preparedSuggestions.length === 0 ? obstacleOf(finding) : undefined;
+    return { ...plain, ...design, preparedSuggestions, ...(obstacle && { obstacle }), ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };
 }

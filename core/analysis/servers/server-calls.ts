@@ -122,7 +122,7 @@ export const isRemoteCall = (code: Code, calls: string): boolean => leadsToEffec
 export const runsRemotely = (code: Code, site: CallSite): boolean => stepAt(site).under.some((name) => isRemoteCall(code, name));
 
 /** Whether the call is made directly by a LiveView, channel, WebSocket, plug or job. */
-function isInRequest(code: Code, site: CallSite): boolean {
+export function isInRequest(code: Code, site: CallSite): boolean {
   const { function: fn } = site;
   if (fn.name === '') return /^(?:get|post|put|patch|delete|match)$/.test(stepAt(site).under[0] ?? '');
   return lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined && (fn.callback !== undefined || isAction(code, fn));

@@ -9,6 +9,7 @@ import { moduleSearchWords } from '../../libraries/functions';
 import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
+import { registerOnce } from './edits/global-name/register-once';
 
 /** Each name is compared with all calls that its server may receive. */
 const maxNames = 30;
@@ -21,6 +22,7 @@ export default {
   isAboutLocalStore: true,
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   readsSummaries: true,
   triggers: { words: moduleSearchWords(serverModules), pattern: /[.:]start(?:_link)?\b|Registry\.register/ },
 
@@ -43,7 +45,7 @@ export default {
         store: `process ${server.module}`,
         sharedFault: name.family ?? server.module,
         silencedBy: exemption && { path: exemption.path, range: exemption.range, message: exemptions[exemption.why] },
-        ...(project && weightIn(project)),
+        ...(project && { ...weightIn(project), ...editIn(project, file.path, name) }),
       };
     }
   },
@@ -72,6 +74,11 @@ function weightIn(project: ProjectFacts): Pick<Finding, 'onlyInCluster' | 'sever
   if (runsMultipleInstances(project)) return { onlyInCluster: false };
   return clusterEvidenceOf(project) === 'package' ? { severity: 'info' } : {};
 }
+
+const editIn = (project: ProjectFacts, path: string, name: PlacedName): Pick<Finding, 'suggestions' | 'whyNoEdit'> => ({
+  suggestions: () => registerOnce(project, path, name).suggestions,
+  whyNoEdit: () => registerOnce(project, path, name).obstacle,
+});
 
 /** The place that all processes of a family share: the registry's start, or else the code that builds the name. */
 function placeOfName(code: Code, { kind, family, at }: PlacedName): RelatedPlace {

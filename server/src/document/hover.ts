@@ -17,6 +17,8 @@ export interface FindingEdits {
   /** The title of the finding's fix, as shown in the code action menu. */
   readonly fix: string | undefined;
   readonly suggestions: readonly PreparedSuggestion[];
+  /** The code that prevents an edit: its `path:line`, and why. */
+  readonly obstacle?: { readonly place: string; readonly message: string } | undefined;
   /** Returns a link that applies the code action with this title, if the client supports command links. */
   hrefOf(title: string): string | undefined;
 }
@@ -27,9 +29,10 @@ export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdi
 }
 
 /** Lists the titles of the edits. Their caveats come with the code action. */
-function editParagraphs({ fix, suggestions, hrefOf }: FindingEdits): readonly string[] {
+function editParagraphs({ fix, suggestions, obstacle, hrefOf }: FindingEdits): readonly string[] {
   const titles = [...(fix === undefined ? [] : [fix]), ...suggestions.map(({ title }) => title)];
   const items = titles.map((title) => `- Fix: ${linkText({ text: title, href: hrefOf(title) })}`);
+  if (obstacle) return [proseMarkdown(`There is no quick fix because of \`${obstacle.place}\`: ${obstacle.message}`)];
   return items.length === 0 ? [] : [items.join('\n')];
 }
 

@@ -23,6 +23,7 @@ import { parseDirectives } from '../../../core/lint/suppression';
 import { isElixir as isElixirFile, manifestKindOf } from '../../../core/project/manifests';
 import { lessonAt } from '../../../core/teach/teach';
 import { isNotebook } from '../../../core/text/livebook';
+import { lineAt, lineStarts } from '../../../core/text/positions';
 import { textOf } from '../../../core/workspace/files';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile } from '../../../core/workspace/linting';
@@ -39,7 +40,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../../core/workspace/protocol';
-import { prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
+import { obstacleOf, prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { CachedPass } from '../../../host/cache/passes';
 import { isTooLarge, type OverlayFileSystem } from '../files/open-files';
@@ -258,6 +259,7 @@ export function createDocumentHandlers({
       const findingEditsOf = (finding: LintFinding): FindingEdits => ({
         fix: finding.fix?.title,
         suggestions: preparedSuggestions.get(finding) ?? [],
+        obstacle: preparedSuggestions.get(finding)?.length ? undefined : describeObstacle(finding, linted),
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
           return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
@@ -332,4 +334,11 @@ function haveSameStart(a: Diagnostic, b: Diagnostic): boolean {
 function isKindRequested({ only, triggerKind }: CodeActionContext, kind: string): boolean {
   if (only) return only.some((wanted) => kind === wanted || kind.startsWith(`${wanted}.`));
   return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;
+}
+
+function describeObstacle(finding: LintFinding, { settings, text, project }: LintedFile): FindingEdits['obstacle'] {
+  const obstacle = obstacleOf(finding);
+  if (!obstacle) return undefined;
+  const { path = settings.path, range, message } = obstacle;
+  return { place: `${path}:${lineAt(lineStarts(project?.textOf(path) ?? text), range.start) + 1}`, message };
 }

@@ -1,0 +1,97 @@
+/** Moves all processes of a local `Registry` to `:global`. The edit makes every step, or else names the code that prevents one. */
+
+import { type CallSite, callSiteOf } from '../../../../analysis/calls/call-graph';
+import type { PlacedName } from '../../../../analysis/servers/process-names';
+import { requestSearchLimits, sendsTo } from '../../../../analysis/servers/server-calls';
+import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
+import { packageOf } from '../../../../libraries/functions';
+import { suggestFix } from '../../../../lint/edits/code';
+import { withoutOwnPath } from '../../../../lint/edits/lists';
+import type { RelatedPlace, Suggestion } from '../../../../lint/rule';
+import type { ProjectFacts } from '../../../../project/project';
+import { distinctBy } from '../../../../text/collections';
+import { caveatOf } from './caveat';
+import { checkKeysAreUnique, hasGeneratedKeys } from './keys';
+import { listingsOf } from './listings';
+import { checkLocalTies } from './local-ties';
+import { lookupRewrites } from './lookups';
+import { membersOf, namedServersOf } from './members';
+import { nameRewrites } from './names';
+import { Obstacle } from './obstacle';
+import { openRaceRewrites } from './open-race';
+import { pidRewrites } from './pids';
+import { usesOfRegistry } from './registry-uses';
+import { checkNoReloadIsLost } from './reloads';
+import { restartRewrites } from './restart';
+import { editsOf } from './rewrite';
+import { callsOfServer } from './server-code';
+import { startsOfServer } from './starts';
+import { callsToSupervisors, terminationRewrites } from './supervisors';
+
+export interface EditOrObstacle {
+  readonly suggestions: readonly Suggestion[];
+  readonly obstacle?: RelatedPlace;
+}
+
+/** `path` is the file of the finding. */
+export function registerOnce(project: ProjectFacts, path: string, name: PlacedName): EditOrObstacle {
+  try {
+    return { suggestions: suggestionFor(project, path, registryOf(project, name)) };
+  } catch (error) {
+    if (!(error instanceof Obstacle)) throw error;
+    return { suggestions: [], obstacle: { ...error.place, message: error.message } };
+  }
+}
+
+function registryOf(project: ProjectFacts, { kind, family, at }: PlacedName): string {
+  if (kind !== 'registry' || family === undefined) throw new Obstacle(at, 'The edit needs a name in a `Registry` that is a constant.');
+  if (project.package) throw new Obstacle(project.package, 'The users of this package may use its registry too.');
+  const transport = project.signs.find(({ what }) => packageOf(what)?.transport);
+  if (transport) throw new Obstacle(transport, '`:global` does not run over this transport.');
+  const [listing] = project.code.callsTo(':global.registered_names');
+  if (listing) throw new Obstacle(listing, 'This listing would also get the new names.');
+  return family;
+}
+
+function suggestionFor(project: ProjectFacts, path: string, registry: string): readonly Suggestion[] {
+  const { code } = project;
+  const uses = usesOfRegistry(project, registry);
+  const servers = namedServersOf(code);
+  const named = membersOf(code, servers, uses);
+  const members = distinctBy(named, ({ server }) => server.module);
+  const others = servers.filter((each) => !named.includes(each));
+  const lookups = uses.lookups.flatMap(({ file, e }) => callSiteOf(file, e) ?? []);
+
+  const starts = members.flatMap(({ server }) => startsOfServer(project, server));
+  const inside = members.flatMap((member) => callsOfServer(code, member));
+  checkLocalTies(code, registry, inside, others);
+  const restarts = members.flatMap((member) => {
+    const own = starts.filter(({ module }) => module === member.server.module);
+    const rewrites = own.flatMap((start) => restartRewrites(code, start));
+    if (rewrites.length > 0) checkNoReloadIsLost(code, member, own);
+    checkKeysAreUnique(code, member);
+    return rewrites;
+  });
+
+  const supervised = callsToSupervisors(code, starts);
+  const listings = listingsOf(project, uses, starts, supervised);
+  const clients: readonly CallSite[] = [
+    ...lookups,
+    ...[...uses.listings, ...supervised, ...starts].flatMap(({ file, e }) => callSiteOf(file, e) ?? []),
+    ...members.flatMap(({ server, name }) => sendsTo(code, server, name).map(({ call }) => call)),
+  ];
+  const callers = [...callPathsTo(clients, { ...projectCallers(code), limits: requestSearchLimits })].map(({ site }) => site);
+  const generated = members.flatMap((member) => (hasGeneratedKeys(code, member) ? member.server.module : []));
+  const rewrites = [
+    ...nameRewrites(uses),
+    ...uses.lookups.flatMap(lookupRewrites),
+    ...restarts,
+    ...starts.flatMap((start) => (generated.includes(start.module) ? [] : openRaceRewrites(code, start, lookups))),
+    ...terminationRewrites(supervised),
+    ...listings.rewrites,
+    ...pidRewrites(code, [...inside, ...callers]),
+  ];
+  const edits = editsOf(distinctBy(rewrites, ({ file, range }) => `${file.path} ${range.start} ${range.end}`));
+  const label = { title: 'Register it once in the cluster', caveat: caveatOf(project, others, listings.local) };
+  return suggestFix(label, ...withoutOwnPath(path, edits));
+}

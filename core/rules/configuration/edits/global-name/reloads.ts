@@ -1,0 +1,57 @@
+/** Checks that ending a server's restarts loses nothing that a restart would have loaded again. */
+
+import { type CallSite, callSitesInFunction, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { type RequestPath, requestsReaching, sendsTo } from '../../../../analysis/servers/server-calls';
+import type { Code } from '../../../../analysis/summaries/project-code';
+import { splitName } from '../../../../libraries/functions';
+import type { NamedServer } from './members';
+import { Obstacle } from './obstacle';
+import { callsBelowSites, siteKeyOf } from './server-code';
+import type { Start } from './starts';
+
+export function checkNoReloadIsLost(code: Code, member: NamedServer, starts: readonly Start[]): void {
+  const load = callsAtStart(code, member).find((site) => mayLoad(code, site));
+  if (!load) return;
+  const sends = sendsTo(code, member.server, member.name).map(({ site }) => site);
+  const keys = new Set(starts.map(({ site }) => siteKeyOf(site)));
+  const leadsToStart = (site: CallSite): boolean => callsBelowSites(code, [site]).some((each) => keys.has(siteKeyOf(each)));
+  const startsFirst = (path: RequestPath): boolean =>
+    path.some((on) => callSitesInFunction(on.function).some((site) => site.at < on.at && isBeside(site, on) && leadsToStart(site)));
+  // One search for each send, since a search visits a caller only once.
+  if (!sends.every((send) => requestsReaching(code, [send], { throughServers: true }).every(startsFirst)))
+    throw new Obstacle(
+      placeOf(load),
+      'A restart may load stored state here. The edit ends restarts, and not every request starts the process.',
+    );
+}
+
+const isBeside = (a: CallSite, b: CallSite): boolean => stepAt(a).clause === stepAt(b).clause;
+
+/** Includes the clauses for the messages that the server sends to itself when it starts. */
+function callsAtStart(code: Code, { server }: NamedServer): readonly CallSite[] {
+  const sitesOf = (names: RegExp) => code.functionsOf(server.module).flatMap((fn) => (names.test(fn.name) ? callSitesInFunction(fn) : []));
+  const first = callsBelowSites(code, sitesOf(/^(?:start_link|init|handle_continue)$/));
+  const sent = first
+    .map(stepAt)
+    .flatMap(({ calls, args }) => (/^(?:Kernel\.send|Process\.send_after|GenServer\.cast)$/.test(calls) ? [args[1]?.constant] : []));
+  const isSent = (site: CallSite): boolean => {
+    const tag = site.function.heads[stepAt(site).clause]?.[0];
+    return tag === ':timeout' || sent.some((each) => each === undefined || tag === undefined || each === tag);
+  };
+  return [...first, ...callsBelowSites(code, sitesOf(/^handle_(?:info|cast)$/).filter(isSent))];
+}
+
+/** The modules of Elixir and OTP that keep nothing across the restart of a process. */
+const statelessModules =
+  /^(?:Kernel|Process|System|Application|Task|Node|Module|Code|Exception|Supervisor|DynamicSupervisor|Registry|GenServer\.State|:(?:erlang|timer|rand|crypto|math|queue|lists|maps|os|calendar|binary|array|gb_\w+|telemetry))$/;
+
+function mayLoad(code: Code, site: CallSite): boolean {
+  const { calls, within } = stepAt(site);
+  const { module, name } = splitName(calls);
+  if (statelessModules.test(module) || /^start(?:_link)?$/.test(name)) return false;
+  const library = libraryEntryOf(code, stepAt(site));
+  if (library)
+    return /^reads (?:rows|store|cache)|^(?:asks another system|calls a server|runs on other nodes|isolates)$/.test(library.does);
+  if (!calls.includes('.')) return code.meaningsOf(calls, within ?? '').length === 0;
+  return code.functionsNamed(calls).length === 0;
+}
