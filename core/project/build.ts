@@ -13,7 +13,7 @@ import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, clusterSignsInCode, cookiesIn, hasClusterSignsInCode, nodeListsInCode, topologiesOf } from './contribution';
 import { isInProduction, isProductionDependency } from './environment';
-import { isDevOrSamplePath, isElixir, isManifest, isSiblingMixFile } from './manifests';
+import { isDevOrSamplePath, isElixir, isManifest, isSiblingMixFile, isTemplate } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix, withForeignDependencies } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -92,6 +92,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     ),
     deploymentFiles,
     neighbours: [...input.texts].flatMap(([path, text]) => (isSiblingMixFile(path) ? text : [])),
+    templates: new Map([...input.texts].filter(([path]) => isTemplate(path))),
     textOf(path: string) {
       const source = input.texts.has(path) ? undefined : sources.at(path);
       source?.note?.(wholeTextQuestion);

@@ -49,6 +49,8 @@ export interface ProjectFacts {
   readonly deploymentFiles: readonly TextFile[];
   /** The `mix.exs` texts of the repository's other projects. Their nodes may join the same cluster, but edits cannot change their code. */
   readonly neighbours: readonly string[];
+  /** The texts of the template files that may use a registry, a supervisor or a local pid, by path. */
+  readonly templates: ReadonlyMap<string, string>;
   readonly migrations: MigrationsOfDeployment;
   /** The number of nodes or voters, if the project declares one consistently. */
   readonly clusterSize: (Place & { readonly size: number }) | undefined;

@@ -5,7 +5,7 @@ import { emptySources, type PerformanceOptions, type SourceFile, type Sources } 
 import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
-import { isElixir, isProjectFile, isSiblingMixFile, manifestKindOf } from '../project/manifests';
+import { isElixir, isProjectFile, isSiblingMixFile, isTemplate, manifestKindOf, nodeLocalCallPattern } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { getOrCreate } from '../text/collections';
 import type { AncestorLookup } from './ancestor-lookup';
@@ -176,7 +176,8 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       const batch = pending.slice(i, i + maxConcurrentReads);
       const texts = await Promise.all(batch.map((path) => textOf(files, placeIn(project.root, path))));
       batch.forEach((path, at) => {
-        const [text, before] = [texts[at], project.files.get(path)];
+        const isLeftOut = isTemplate(path) && !nodeLocalCallPattern.test(texts[at] ?? '');
+        const [text, before] = [isLeftOut ? undefined : texts[at], project.files.get(path)];
         if (text === before) return;
         changes.set(path, text);
         // A changed `apps_path` changes which folders belong to the project, so scan again.
@@ -248,12 +249,14 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
   };
 }
 
-const isSourceOrManifest = (path: string): boolean => isElixir(path) || isProjectFile(path);
+const isSourceOrManifest = (path: string): boolean => isElixir(path) || isProjectFile(path) || isTemplate(path);
 
 /** Updates the project's texts. An undefined text removes the file. */
 function applyFileChanges(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
-  const elixir = new Map([...changes].filter(([path]) => manifestKindOf(path) === undefined && !isSiblingMixFile(path)));
+  const elixir = new Map(
+    [...changes].filter(([path]) => manifestKindOf(path) === undefined && !isSiblingMixFile(path) && !isTemplate(path)),
+  );
   for (const [path, text] of changes) {
     for (const texts of elixir.has(path) ? [project.files] : [project.files, project.manifests]) {
       if (text === undefined) texts.delete(path);

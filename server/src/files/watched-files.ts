@@ -13,6 +13,7 @@ import { normalizedPathOf } from '../protocol/uris';
 const watchedGlobs = [
   `**/${configurationName}`,
   '**/*.{ex,exs,livemd}',
+  '**/*.{heex,leex,eex}',
   '**/mix.lock',
   '**/.gitignore',
   '**/.tool-versions',

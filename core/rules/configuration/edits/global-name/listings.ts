@@ -15,7 +15,7 @@ import { type At, Obstacle } from './obstacle';
 import type { RegistryUses } from './registry-uses';
 import { type CodeAt, type Rewrite, rewrite } from './rewrite';
 import { moduleOfSpec, type Start } from './starts';
-import { isNamedInTemplate } from './templates';
+import { mayBeCalledByTemplate } from './templates';
 
 export interface Listings {
   readonly rewrites: readonly Rewrite[];
@@ -38,7 +38,7 @@ export function listingsOf(project: ProjectFacts, uses: RegistryUses, starts: re
 
 function isForRequests(project: ProjectFacts, listing: CallSite): boolean {
   const { code } = project;
-  const isShown = (site: CallSite): boolean => isInRequest(code, site) || isNamedInTemplate(project, site.function);
+  const isShown = (site: CallSite): boolean => isInRequest(code, site) || mayBeCalledByTemplate(project, site.function);
   const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? isShown(site) || undefined : false);
   const ends = [...callPathsTo([listing], { ...projectCallers(code), stopAt, limits: requestSearchLimits })];
   const isForRequest = ends.some(({ end }) => end === 'found');

@@ -18,11 +18,8 @@ export function checkLocalTies(code: Code, registry: string, inside: readonly Ca
   const keys = new Set(inside.map(siteKeyOf));
   const isInside = (site: CallSite): boolean => keys.has(siteKeyOf(site));
   for (const site of inside) {
-    const { calls } = stepAt(site);
-    const [, effect] = nodeBoundCalls.find(([pattern]) => pattern.test(calls)) ?? [];
-    if (effect) throw new Obstacle(placeOf(site), `The process ${effect}, which callers on other nodes would not see.`);
-    if (opensForWriting(code, site))
-      throw new Obstacle(placeOf(site), 'The process writes a file, which callers on other nodes would not see.');
+    const effect = nodeBoundEffectOf(code, site);
+    if (effect) throw new Obstacle(placeOf(site), `The process ${effect}, and its callers may now run on other nodes.`);
     const access = accessAt(code, site);
     if (access && access.name !== registry && isShared(code, access, isInside))
       throw new Obstacle(placeOf(site), `The process shares ${access.store} with other code, and each node has its own.`);
@@ -37,7 +34,18 @@ const nodeBoundCalls: readonly (readonly [RegExp, string])[] = [
   [/(?:^|\.)(?:local|direct)_broadcast|^:pg2?\.get_local_members/, 'sends to subscribers of its own node'],
   [/^(?:File\.(?:write|cp|copy|rename|touch|mkdir|rm)|:file\.write)/, 'writes a file'],
   [/^(?::counters|:atomics)\./, 'uses shared memory'],
+  [/^(?:Process|:erlang)\.register$/, 'registers a local name'],
+  [/^(?::gen_tcp|:gen_udp|:ssl|Port)\./, 'uses a socket or a port'],
 ];
+
+function nodeBoundEffectOf(code: Code, site: CallSite): string | undefined {
+  const { calls, args } = stepAt(site);
+  const isGiven = args[0]?.constant === undefined && args[0]?.from.some((input) => typeof input === 'number') === true;
+  if (opensForWriting(code, site)) return 'writes a file';
+  if (isGiven && calls.startsWith('File.') && !/write/.test(calls)) return 'reads a file that it is given';
+  if (isGiven && calls === 'Process.whereis') return 'looks up a local name';
+  return nodeBoundCalls.find(([pattern]) => pattern.test(calls))?.[1];
+}
 
 function opensForWriting(code: Code, site: CallSite): boolean {
   const call = /^(?:File\.(?:open|stream)!?|:file\.open)$/.test(stepAt(site).calls) ? callAt(code, site) : undefined;
@@ -96,4 +104,15 @@ function isShared(code: Code, own: Access, isInside: (site: CallSite) => boolean
       if (own.writes && other.reads) return !isInside(site) || requestsReaching(code, [site]).length > 0;
       return own.reads && other.writes && requestsReaching(code, [site], { throughServers: !isInside(site) }).length > 0;
     });
+}
+
+/** Each node's monotonic clock has its own origin. `callers` has the calls on the paths to the servers. */
+export function checkClocksAreNotCompared(code: Code, inside: readonly CallSite[], callers: readonly CallSite[]): void {
+  const readsClock = (site: CallSite): boolean => libraryEntryOf(code, stepAt(site))?.does === 'reads monotonic clock';
+  const keys = new Set(inside.map(siteKeyOf));
+  const outside = callers
+    .flatMap((site) => callSitesInFunction(site.function))
+    .find((site) => readsClock(site) && !keys.has(siteKeyOf(site)));
+  if (outside && inside.some(readsClock))
+    throw new Obstacle(placeOf(outside), "The process reads the monotonic clock too, and two nodes' values cannot be compared.");
 }

@@ -1,6 +1,6 @@
 /** Lets the loser of two simultaneous opens use the winner's process. Across nodes, that race is the usual case. */
 
-import { type CallSite, callSitesInFunction, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { requestSearchLimits } from '../../../../analysis/servers/server-calls';
 import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { alreadyStartedResult, outcomesAcrossFiles } from '../../../../analysis/solver/outcomes';
@@ -9,57 +9,65 @@ import type { Code } from '../../../../analysis/summaries/project-code';
 import { branchesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
-import { ancestorPairsOf, parentOf } from '../../../../elixir/facts';
+import { ancestorsOf, firstFound, parentOf } from '../../../../elixir/facts';
 import { atomOrTagOf, type Call, callsBelow, type Expr, isAtom } from '../../../../elixir/ir';
 import { assignmentCode, doBlock } from '../../../../lint/edits/code';
 import { freshName } from '../../../../lint/edits/names';
 import { contains } from '../../../../text/positions';
 import { type At, callAt, Obstacle } from './obstacle';
 import { type CodeAt, type Rewrite, rewrite } from './rewrite';
-import { callsBelowSites, siteKeyOf } from './server-code';
+import { callsBefore, siteKeyOf } from './server-code';
 import type { Start } from './starts';
 
 /**
- * Only a start behind a lookup changes. Any other start already gets `:already_started` for a running process, and its callers may rely on
+ * Only a start behind a check changes. Any other start already gets `:already_started` for a running process, and its callers may rely on
  * that to say that a name is taken.
  */
 export function openRaceRewrites(code: Code, start: Start, lookups: readonly CallSite[]): readonly Rewrite[] {
+  const outcomes = outcomesAcrossFiles(code, start.file, start.e, alreadyStartedResult).map(({ kind }) => kind);
+  const isHandled = outcomes.includes('named') && outcomes.every((kind) => kind === 'named' || kind === 'returned');
+  if (isHandled || outcomes.length === 0) return [];
   const keys = new Set(lookups.map(siteKeyOf));
-  const looksUp = (site: CallSite): boolean =>
-    callsBelowSites(code, [site]).some((each) => keys.has(siteKeyOf(each)) || stepAt(each).calls === 'GenServer.whereis');
-  const isBefore = (each: CallSite, site: CallSite): boolean => each.at < site.at && stepAt(each).clause === stepAt(site).clause;
-  const isBehindLookup = (site: CallSite): boolean =>
-    callSitesInFunction(site.function).some((each) => isBefore(each, site) && looksUp(each));
-  const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? isBehindLookup(site) || undefined : false);
-  return [...callPathsTo([start.site], { ...projectCallers(code), stopAt, limits: requestSearchLimits })].flatMap(({ path, end }) => {
+  const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? isBehindCheck(code, site, keys) || undefined : false);
+  return [...callPathsTo([start.site], { ...projectCallers(code), stopAt, limits: requestSearchLimits })].flatMap(({ site, path, end }) => {
     if (end !== 'found') return [];
-    const [opening, ...below] = path.map((site) => callAt(code, site));
-    const outcomes = outcomesAcrossFiles(code, start.file, start.e, alreadyStartedResult);
-    const uses = outcomes.filter(({ kind }) => kind !== 'returned');
-    if (outcomes.length === 0 || (uses.length > 0 && uses.every(({ kind }) => kind === 'named'))) return [];
+    const [opening, ...below] = path.map((each) => callAt(code, each));
+    const branches = opening && branchesAt(opening);
     const isPassedOn = below.every((each) => each && usesOfValue(each.file, each.e).every(({ kind }) => kind === 'returned'));
-    if (opening && isPassedOn && treatsBothAlike(opening)) return acceptWinner(opening);
-    if (outcomes.some(({ kind }) => kind === 'unmatched'))
-      throw new Obstacle(
-        placeOf(path[0] as CallSite),
-        'This crashes if another node starts the process first. Handle `:already_started` here.',
-      );
-    return [];
+    if (opening && branches?.otherResults.every(isSuccess) && isPassedOn && !doesMoreAfter(opening, branches.own))
+      return acceptWinner(opening);
+    if (branches?.otherResults.length && branches.otherResults.every(isError) && !outcomes.includes('unmatched')) return [];
+    throw new Obstacle(placeOf(site), 'Another node may start the process first. Handle `{:error, {:already_started, pid}}` here.');
   });
 }
 
-/** Whether finding the process is a success too, and nothing follows the start that only its starter may do. */
-function treatsBothAlike({ file, e }: At<Call>): boolean {
-  const [branching] =
-    [...ancestorPairsOf(file, e)].find(([above, below]) => branchesOf(above).some((body) => contains(below.range, body.range))) ?? [];
-  const [own, ...others] = [...(branching ? branchesOf(branching) : [])].sort(
-    (a, b) => Number(contains(b.range, e.range)) - Number(contains(a.range, e.range)),
-  );
-  if (!own || branching?.kind === 'with') return false;
-  const isSuccess = (result: Expr): boolean => atomOrTagOf(result) === 'ok' || result.kind === 'variable' || isAtom(result, 'nil');
-  const doesMore = callsBelow(own).some((call) => call.range.start >= e.range.end && !isLogged(file, call));
-  return !doesMore && others.flatMap(resultsOf).every(isSuccess);
+/** A server that starts the processes, or a table that lists them, knows only those of its own node. */
+function isBehindCheck(code: Code, site: CallSite, lookups: ReadonlySet<string>): boolean {
+  const before = callsBefore(code, site);
+  const isLookup = (each: CallSite): boolean =>
+    lookups.has(siteKeyOf(each)) || stepAt(each).calls === 'GenServer.whereis' || stepAt(each).under.includes('catch');
+  const readsList = (each: CallSite): boolean =>
+    libraryEntryOf(code, stepAt(each))?.does === 'reads cache' || /^Agent\.get|^GenServer\.call|_children$/.test(stepAt(each).calls);
+  if (before.some(isLookup) || /^handle_(?:call|cast)$/.test(site.function.name)) return true;
+  const call = before.some(readsList) ? callAt(code, site) : undefined;
+  return call !== undefined && branchesAt(call) !== undefined;
 }
+
+/** Returns the innermost branch of an `if`, `case` or `cond` that holds the call, and the results of the other branches. */
+function branchesAt({ file, e }: At): { readonly own: Expr; readonly otherResults: readonly Expr[] } | undefined {
+  return firstFound(ancestorsOf(file, e), (above) => {
+    const branches = above.kind === 'with' ? [] : branchesOf(above);
+    const own = branches.find(({ range }) => contains(range, e.range));
+    return own && { own, otherResults: branches.filter((each) => each !== own).flatMap(resultsOf) };
+  });
+}
+
+const isSuccess = (result: Expr): boolean => atomOrTagOf(result) === 'ok' || result.kind === 'variable' || isAtom(result, 'nil');
+const isError = (result: Expr): boolean => atomOrTagOf(result) === 'error';
+
+/** What follows a start, such as dealing the cards, may be for its starter alone. */
+const doesMoreAfter = ({ file, e }: At, branch: Expr): boolean =>
+  callsBelow(branch).some((call) => call.range.end > e.range.end && !isLogged(file, call));
 
 /** The pid in the error is `:undefined` if the winner has exited already. */
 function acceptWinner(opening: At<Call>): Rewrite {

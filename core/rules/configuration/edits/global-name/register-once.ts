@@ -13,7 +13,7 @@ import { distinctBy } from '../../../../text/collections';
 import { caveatOf } from './caveat';
 import { checkKeysAreUnique, hasGeneratedKeys } from './keys';
 import { listingsOf } from './listings';
-import { checkLocalTies } from './local-ties';
+import { checkClocksAreNotCompared, checkLocalTies } from './local-ties';
 import { lookupRewrites } from './lookups';
 import { membersOf, namedServersOf } from './members';
 import { nameRewrites } from './names';
@@ -21,12 +21,14 @@ import { Obstacle } from './obstacle';
 import { openRaceRewrites } from './open-race';
 import { pidRewrites } from './pids';
 import { usesOfRegistry } from './registry-uses';
-import { checkNoReloadIsLost } from './reloads';
+import { checkNoReloadIsLost, checkNoTestExpectsRestart } from './reloads';
 import { restartRewrites } from './restart';
 import { editsOf } from './rewrite';
 import { callsOfServer } from './server-code';
+import { checkCallersOfStarts } from './start-callers';
 import { startsOfServer } from './starts';
 import { callsToSupervisors, terminationRewrites } from './supervisors';
+import { checkTemplates } from './templates';
 
 export interface EditOrObstacle {
   readonly suggestions: readonly Suggestion[];
@@ -56,6 +58,7 @@ function registryOf(project: ProjectFacts, { kind, family, at }: PlacedName): st
 function suggestionFor(project: ProjectFacts, path: string, registry: string): readonly Suggestion[] {
   const { code } = project;
   const uses = usesOfRegistry(project, registry);
+  checkTemplates(project);
   const servers = namedServersOf(code);
   const named = membersOf(code, servers, uses);
   const members = distinctBy(named, ({ server }) => server.module);
@@ -64,11 +67,15 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
 
   const starts = members.flatMap(({ server }) => startsOfServer(project, server));
   const inside = members.flatMap((member) => callsOfServer(code, member));
+  checkCallersOfStarts(code, starts, inside);
   checkLocalTies(code, registry, inside, others);
   const restarts = members.flatMap((member) => {
     const own = starts.filter(({ module }) => module === member.server.module);
     const rewrites = own.flatMap((start) => restartRewrites(code, start));
-    if (rewrites.length > 0) checkNoReloadIsLost(code, member, own);
+    if (rewrites.length > 0) {
+      checkNoReloadIsLost(code, member, own);
+      checkNoTestExpectsRestart(project, member);
+    }
     checkKeysAreUnique(code, member);
     return rewrites;
   });
@@ -81,6 +88,7 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
     ...members.flatMap(({ server, name }) => sendsTo(code, server, name).map(({ call }) => call)),
   ];
   const callers = [...callPathsTo(clients, { ...projectCallers(code), limits: requestSearchLimits })].map(({ site }) => site);
+  checkClocksAreNotCompared(code, inside, callers);
   const generated = members.flatMap((member) => (hasGeneratedKeys(code, member) ? member.server.module : []));
   const rewrites = [
     ...nameRewrites(uses),

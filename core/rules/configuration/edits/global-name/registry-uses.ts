@@ -28,11 +28,13 @@ const filesWithWordSearch = defineSearch('word, also in tests', (word: string) =
 
 export const wordOf = (constant: string): string => lastPart(constant).replace(/^:/, '');
 
-export function usesOfRegistry({ sources }: ProjectFacts, registry: string): RegistryUses {
-  const filesWith = (word: string) => sources.where(filesWithWordSearch, word).map((source) => source.facts());
-  const files = filesWith(wordOf(registry));
+export const allFilesWith = ({ sources }: ProjectFacts, word: string): readonly FileFacts[] =>
+  sources.where(filesWithWordSearch, word).map((source) => source.facts());
+
+export function usesOfRegistry(project: ProjectFacts, registry: string): RegistryUses {
+  const files = allFilesWith(project, wordOf(registry));
   for (const file of files) checkReadable(file, registry);
-  for (const file of filesWith('Registry')) checkRegistriesAreConstant(file);
+  for (const file of allFilesWith(project, 'Registry')) checkRegistriesAreConstant(file);
   const mentions = files.flatMap((file) => file.exprs.flatMap((e) => (isMention(file, e, registry) ? useOf({ file, e }) : [])));
   const of = (kind: Use['kind']): readonly At[] => mentions.filter((use) => use.kind === kind);
   const [lookups, listings] = [of('lookup') as readonly At<Call>[], of('listing') as readonly At<Call>[]];
@@ -77,17 +79,16 @@ function childOf(child: At, options: Expr): readonly Use[] {
   return [{ ...child, kind: 'child' }];
 }
 
-/** Quoted code and templates have no IR, and a file with a syntax error lacks some. */
+/** Quoted code has no IR, and a file with a syntax error lacks some. */
 function checkReadable(file: FileFacts, registry: string): void {
   const { path, errorAt = file.tooDeepAt } = file;
   if (file.broken || errorAt !== undefined)
     throw new Obstacle({ path, range: { start: errorAt ?? 0, end: errorAt ?? 0 } }, 'This file may use the registry, and does not parse.');
   const mention = new RegExp(String.raw`\b${wordOf(registry).replace(/\W/g, '\\$&')}\b|\bRegistry[.,]`);
-  for (const e of file.exprs) {
-    const text = e.kind === 'quote' ? withBlankProse(textOf(file, e.range)) : e.kind === 'sigil' ? textOf(file, e.range) : '';
-    const at = e.kind === 'quote' || /\bRegistry[.,]/.test(text) ? text.search(mention) : -1;
-    const start = e.range.start + at;
-    if (at >= 0) throw new Obstacle({ path, range: { start, end: start } }, 'The edit cannot follow a use in a `quote` or a template.');
+  for (const { range } of file.exprs.filter(({ kind }) => kind === 'quote')) {
+    const at = withBlankProse(textOf(file, range)).search(mention);
+    if (at >= 0)
+      throw new Obstacle({ path, range: { start: range.start + at, end: range.end } }, 'The edit cannot follow a use in a `quote`.');
   }
 }
 

@@ -1,12 +1,15 @@
-/** Checks that ending a server's restarts loses nothing that a restart would have loaded again. */
+/** Checks that ending a server's restarts loses nothing that the project relies on. */
 
 import { type CallSite, callSitesInFunction, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { type RequestPath, requestsReaching, sendsTo } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import { hasPart, labelOf, stringValue } from '../../../../elixir/ir';
 import { splitName } from '../../../../libraries/functions';
+import type { ProjectFacts } from '../../../../project/project';
 import type { NamedServer } from './members';
 import { Obstacle } from './obstacle';
-import { callsBelowSites, siteKeyOf } from './server-code';
+import { allFilesWith, wordOf } from './registry-uses';
+import { callsBefore, callsBelowSites, siteKeyOf } from './server-code';
 import type { Start } from './starts';
 
 export function checkNoReloadIsLost(code: Code, member: NamedServer, starts: readonly Start[]): void {
@@ -14,9 +17,7 @@ export function checkNoReloadIsLost(code: Code, member: NamedServer, starts: rea
   if (!load) return;
   const sends = sendsTo(code, member.server, member.name).map(({ site }) => site);
   const keys = new Set(starts.map(({ site }) => siteKeyOf(site)));
-  const leadsToStart = (site: CallSite): boolean => callsBelowSites(code, [site]).some((each) => keys.has(siteKeyOf(each)));
-  const startsFirst = (path: RequestPath): boolean =>
-    path.some((on) => callSitesInFunction(on.function).some((site) => site.at < on.at && isBeside(site, on) && leadsToStart(site)));
+  const startsFirst = (path: RequestPath): boolean => path.some((on) => callsBefore(code, on).some((site) => keys.has(siteKeyOf(site))));
   // One search for each send, since a search visits a caller only once.
   if (!sends.every((send) => requestsReaching(code, [send], { throughServers: true }).every(startsFirst)))
     throw new Obstacle(
@@ -25,7 +26,15 @@ export function checkNoReloadIsLost(code: Code, member: NamedServer, starts: rea
     );
 }
 
-const isBeside = (a: CallSite, b: CallSite): boolean => stepAt(a).clause === stepAt(b).clause;
+export function checkNoTestExpectsRestart(project: ProjectFacts, { server }: NamedServer): void {
+  for (const file of allFilesWith(project, wordOf(server.module))) {
+    const tests = file.exprs.filter(
+      (e) => e.kind === 'call' && e.name === 'test' && /restart|crash|recover/i.test(stringValue(e.args[0]) ?? ''),
+    );
+    const e = tests.find((test) => hasPart(test, (part) => part.kind === 'call' && /^(?:exit|stop)$/.test(labelOf(part))));
+    if (e) throw new Obstacle({ file, e }, 'This test may expect a restart, and the edit ends restarts.');
+  }
+}
 
 /** Includes the clauses for the messages that the server sends to itself when it starts. */
 function callsAtStart(code: Code, { server }: NamedServer): readonly CallSite[] {

@@ -15,6 +15,13 @@ export function callsBelowSites(code: Code, sites: readonly CallSite[]): readonl
   return [...sites, ...[...functions].flatMap(callSitesInFunction)];
 }
 
+/** Returns the calls that precede a call in its clause, and all that they lead to. */
+export const callsBefore = (code: Code, site: CallSite): readonly CallSite[] =>
+  callsBelowSites(
+    code,
+    callSitesInFunction(site.function).filter((each) => each.at < site.at && stepAt(each).clause === stepAt(site).clause),
+  );
+
 /** An Agent runs the functions that its clients send. */
 export function callsOfServer(code: Code, { server, name }: NamedServer): readonly CallSite[] {
   const own = code.functionsOf(server.module);

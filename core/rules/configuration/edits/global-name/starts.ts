@@ -1,9 +1,8 @@
-/** Finds where the servers of a registry are started, and accepts only children of a `DynamicSupervisor` that start on demand. */
+/** Finds where the servers of a registry are started, and accepts only children of a `DynamicSupervisor`. */
 
-import { type CallSite, callSiteOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
-import { isInRequest, requestSearchLimits, startsOf } from '../../../../analysis/servers/server-calls';
+import { type CallSite, callSiteOf, placeOf } from '../../../../analysis/calls/call-graph';
+import { startsOf } from '../../../../analysis/servers/server-calls';
 import type { Server } from '../../../../analysis/servers/servers';
-import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { definitionOf } from '../../../../analysis/values/data-flow';
@@ -38,7 +37,6 @@ export function startsOfServer({ code, children }: ProjectFacts, server: Server)
   ];
   const other = others.find((place) => !isKnown(place)) ?? (starts.length === 0 ? server : undefined);
   if (other) throw new Obstacle(other, `This starts \`${module}\` in another way than as a plain child of a \`DynamicSupervisor\`.`);
-  for (const start of starts) checkIsOnDemand(code, start);
   return starts;
 }
 
@@ -85,19 +83,4 @@ function mayBeChildSpec(file: FileFacts, e: Expr, module: string): boolean {
     calledName(each) === 'Registry.lookup' ||
     (each.kind === 'clause' && each.patterns.some(({ range }) => contains(range, e.range)));
   return !isArgument && !above.some(isInNameOrPattern);
-}
-
-/** A key that every node starts by itself would fail to start on all but the first. */
-function checkIsOnDemand(code: Code, { site }: Start): void {
-  const stopAt = (each: CallSite): boolean | undefined => {
-    const { path, name, behaviour } = each.function;
-    if (roleOf(path) !== 'production' || isInRequest(code, each)) return false;
-    return name === '' || (each.function.callback && behaviour && !/^handle_(?:call|cast)$/.test(name)) ? true : undefined;
-  };
-  for (const { site: top, end } of callPathsTo([site], { ...projectCallers(code), stopAt, limits: requestSearchLimits })) {
-    const { module, name } = top.function;
-    const isByName = end === 'uncalled' && top.function.callback === undefined && code.isNamedAsValue(module, name);
-    if (end === 'found' || end === 'limit' || isByName)
-      throw new Obstacle(placeOf(top), `Each node may start a process through this \`${stepAt(top).calls}\`, without a request.`);
-  }
 }
