@@ -1,7 +1,7 @@
 /** What `check` shows for `state-on-one-node`. The cases in test/rules say where it is reported. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { asProcess, directory, netsplit, write } from './netsplit';
+import { asProcess, directory, netsplit, read, write } from './netsplit';
 
 const server = (name: string) => `defmodule ${name} do
   use GenServer
@@ -81,4 +81,27 @@ test("the message follows the caller's file, also from the cache", async (t) => 
   const stored = page('{Game.open(Repo.insert!(%Row{}).id), Game.open(Repo.one(Row).id)}', 'Game.add(id, item)');
   assert.match(await messageWith(stored), /or starts a second copy/);
   assert.equal(await messageWith(page('Game.open(self())', 'Game.add(self(), item)')), 'none');
+});
+
+test('--fix leaves the edit alone, and --apply-suggestion applies it with its cautions', async (t) => {
+  const cwd = directory(t, project);
+  await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
+  assert.equal(read(cwd, 'lib/game.ex'), project['lib/game.ex']);
+  const { stderr } = await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd });
+  assert.match(stderr, /is not restarted.*one of two copies is killed.*wait to start.*decide --kind entity/);
+  assert.match(read(cwd, 'lib/game.ex'), /\{:via, :global, /);
+  assert.doesNotMatch(read(cwd, 'lib/app.ex'), /Registry/);
+});
+
+test('a template file that uses the registry prevents the edit, also from the cache, and the command names its line', async (t) => {
+  const [cwd, env] = [directory(t, project), { XDG_CACHE_HOME: directory(t, {}) }];
+  const suggestionsWith = async (template: string) => {
+    write(cwd, { 'lib/page.html.heex': template });
+    return (await asProcess(check, { cwd, env })).stdout.includes('Register it once in the cluster');
+  };
+  assert.equal(await suggestionsWith('<h1>Games</h1>\n'), true);
+  assert.equal(await suggestionsWith('<h1>Games</h1>\n{Registry.count(Names)}\n'), false);
+  const reason = /because of lib\/page\.html\.heex:2: The edit cannot change a template/;
+  assert.match((await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd })).stdout, reason);
+  assert.match((await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd })).stderr, reason);
 });

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { MarkupContent } from 'vscode-languageserver/node';
+import { directory, mix } from '../cli/netsplit';
 import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { fixedElection, wonByHalf } from './texts';
@@ -110,4 +111,18 @@ test('a column past the end of a line means the end of that line, in hovers and 
     assert.equal((await editor.hover(uri, pastEnd(2)))?.range?.end.line, 2);
     assert.notDeepEqual(await actionsAfter(2), []);
   }
+});
+
+test('a hover names the line that prevents a fix, and offers the fix once that line is gone', async (t) => {
+  const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8');
+  const stats = 'defmodule Stats do\n  def all, do: Registry.match(Rooms.Names, 1, :_)\nend\n';
+  const folder = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms, 'lib/stats.ex': stats });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'open' } });
+  const uri = uriOf(folder, 'lib/rooms.ex');
+  await editor.open(uri, rooms);
+  await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
+  assert.match((await hoverOn(editor, uri, 'via(id))'))?.value ?? '', /no quick fix because of `lib\/stats\.ex:2`: `:global` has no/);
+  await editor.open(uriOf(folder, 'lib/stats.ex'), '');
+  await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
+  assert.match((await hoverOn(editor, uri, 'via(id))'))?.value ?? '', /Fix: Register it once in the cluster/);
 });

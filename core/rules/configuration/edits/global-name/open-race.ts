@@ -1,22 +1,23 @@
 /** Lets the loser of two simultaneous opens use the winner's process. Across nodes, that race is the usual case. */
 
-import { type CallSite, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { requestSearchLimits } from '../../../../analysis/servers/server-calls';
 import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { alreadyStartedResult, outcomesAcrossFiles } from '../../../../analysis/solver/outcomes';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
-import { branchesOf, resultsOf } from '../../../../analysis/values/data-flow';
+import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
 import { ancestorsOf, firstFound, parentOf } from '../../../../elixir/facts';
 import { atomOrTagOf, type Call, callsBelow, type Expr, isAtom } from '../../../../elixir/ir';
 import { assignmentCode, doBlock } from '../../../../lint/edits/code';
 import { freshName } from '../../../../lint/edits/names';
+import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { type At, callAt, Obstacle } from './obstacle';
 import { type CodeAt, type Rewrite, rewrite } from './rewrite';
-import { callsBefore, siteKeyOf } from './server-code';
+import { callsBefore, callsBelowSites, siteKeyOf } from './server-code';
 import type { Start } from './starts';
 
 /**
@@ -43,14 +44,18 @@ export function openRaceRewrites(code: Code, start: Start, lookups: readonly Cal
 
 /** A server that starts the processes, or a table that lists them, knows only those of its own node. */
 function isBehindCheck(code: Code, site: CallSite, lookups: ReadonlySet<string>): boolean {
-  const before = callsBefore(code, site);
+  const call = callAt(code, site);
+  if (!call || /^handle_(?:call|cast)$/.test(site.function.name)) return true;
+  const { file, e } = call;
   const isLookup = (each: CallSite): boolean =>
     lookups.has(siteKeyOf(each)) || stepAt(each).calls === 'GenServer.whereis' || stepAt(each).under.includes('catch');
   const readsList = (each: CallSite): boolean =>
     libraryEntryOf(code, stepAt(each))?.does === 'reads cache' || /^Agent\.get|^GenServer\.call|_children$/.test(stepAt(each).calls);
-  if (before.some(isLookup) || /^handle_(?:call|cast)$/.test(site.function.name)) return true;
-  const call = before.some(readsList) ? callAt(code, site) : undefined;
-  return call !== undefined && branchesAt(call) !== undefined;
+  if ([...ancestorsOf(file, e)].some(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with', 'try', 'binary')))
+    return callsBefore(code, site).some((each) => isLookup(each) || (readsList(each) && branchesAt(call) !== undefined));
+  // The callee's clauses may branch on the result of a lookup.
+  const inputs = [...dependenciesOf(file, e)].flatMap((input) => (input.kind === 'call' && input !== e && callSiteOf(file, input)) || []);
+  return callsBelowSites(code, inputs).some(isLookup);
 }
 
 /** Returns the innermost branch of an `if`, `case` or `cond` that holds the call, and the results of the other branches. */

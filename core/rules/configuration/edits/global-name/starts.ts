@@ -9,7 +9,7 @@ import { definitionOf } from '../../../../analysis/values/data-flow';
 import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, keywordValue, tagOf, tupleItems } from '../../../../elixir/ir';
+import { type Call, calledName, type Expr, hasPart, isAtom, keywordValue, tagOf, tupleItems } from '../../../../elixir/ir';
 import type { ProjectFacts } from '../../../../project/project';
 import { contains } from '../../../../text/positions';
 import { type At, callAt, Obstacle } from './obstacle';
@@ -81,6 +81,6 @@ function mayBeChildSpec(file: FileFacts, e: Expr, module: string): boolean {
   const isInNameOrPattern = (each: Expr): boolean =>
     tagOf(each) === 'via' ||
     calledName(each) === 'Registry.lookup' ||
-    (each.kind === 'clause' && each.patterns.some(({ range }) => contains(range, e.range)));
+    (each.kind === 'clause' && each.patterns.some((pattern) => hasPart(pattern, (part) => part === e)));
   return !isArgument && !above.some(isInNameOrPattern);
 }

@@ -1,0 +1,276 @@
+/** What "Register it once in the cluster" makes of variants of one project. `test/elixir/register-once.test.ts` runs its result. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { lint } from '../../../../core/lint/linter';
+import rule from '../../../../core/rules/configuration/state-on-one-node';
+import { lineAt, lineStarts } from '../../../../core/text/positions';
+import { resultsOfSuggestions, suggestionContextOf } from '../../../support/suggestions';
+
+const path = 'lib/room.ex';
+const start = 'DynamicSupervisor.start_child(RoomSupervisor, {__MODULE__, id})';
+const opening = `case Registry.lookup(Rooms, id) do
+      [{pid, _}] -> {:ok, pid}
+      [] -> ${start}
+    end`;
+
+/** Each line `# name` is a slot for a variant's code. */
+const base: Readonly<Record<string, string>> = {
+  'mix.exs': 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:libcluster, "~> 3.5"}]]\nend\n',
+  'lib/app.ex': `defmodule App do
+  use Application
+
+  def start(_type, _args) do
+    # boot
+    children = [
+      {Registry, keys: :unique, name: Rooms},
+      {DynamicSupervisor, name: RoomSupervisor}
+    ]
+
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end
+`,
+  [path]: `defmodule Room do
+  use GenServer
+
+  def open(id) do
+    ${opening}
+  end
+
+  def join(id, user), do: GenServer.call(via(id), {:join, user})
+  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: via(id))
+  defp via(id), do: {:via, Registry, {Rooms, id}}
+  # client
+
+  def init(id) do
+    # init
+    {:ok, [id]}
+  end
+
+  def handle_call({:join, user}, _from, users) do
+    # server
+    {:reply, :ok, [user | users]}
+  end
+end
+`,
+  'lib/page.ex': `defmodule Page do
+  use Phoenix.LiveView
+
+  def mount(%{"id" => id}, _session, socket) do
+    {:ok, _pid} = Room.open(id)
+    # mount
+    {:ok, socket}
+  end
+
+  def handle_event("join", %{"id" => id, "user" => user}, socket) do
+    # event
+    {Room.join(id, user), socket}
+  end
+end
+`,
+};
+
+/** A key is a slot, the path of another file, or text to replace. */
+type Variant = Readonly<Record<string, string>>;
+
+function outcomeOf(variant: Variant) {
+  const files = { ...base };
+  for (const [key, code] of Object.entries(variant)) {
+    const old = /^[a-z]+$/.test(key) ? `# ${key}` : key;
+    const home = Object.keys(base).find((name) => files[name]?.includes(old));
+    assert.ok(home || /\.exs?$/.test(key), key);
+    files[home ?? key] = home ? (files[home] ?? '').replace(old, () => code) : code;
+  }
+  const [place, text] = [{ path, project: files }, files[path] ?? ''];
+  const { options, sources, textOf } = suggestionContextOf(place, text);
+  const file = (options.context.project?.sources ?? sources).of(path, text).facts();
+  const finding = lint(file, { ...options, rules: [rule] }).findings[0] ?? assert.fail('no finding');
+  const [edit] = resultsOfSuggestions(finding, place, text);
+  const obstacle = finding.whyNoEdit?.();
+  const source = textOf(obstacle?.path ?? '') ?? '';
+  const line = obstacle && source.split('\n')[lineAt(lineStarts(source), obstacle.range.start)];
+  return {
+    code:
+      edit &&
+      Object.values({ ...files, ...edit.files })
+        .join('')
+        .replace(/\s+/g, ' '),
+    caveat: finding.suggestions?.()[0]?.caveat ?? '',
+    reason: obstacle && `${line?.trim()} // ${obstacle.message}`,
+  };
+}
+
+const accepting = '{:error, {:already_started, pid}} when is_pid(pid) -> {:ok, pid}';
+const keys = 'def ids, do: Registry.select(Rooms, [{{:"$1", :_, :_}, [], [:"$1"]}])';
+const other = (name: string, via: string) => `defmodule Other do
+  use GenServer
+  def open(id), do: DynamicSupervisor.start_child(RoomSupervisor, {__MODULE__, id})
+  def add(id), do: GenServer.call(${via}, :add)
+  ${name}
+  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: ${via})
+  def handle_call(:add, _from, count), do: {:reply, :ok, count + 1}
+end
+`;
+const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
+
+/** The edited project has each string. One that starts with `!` must be absent. */
+const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
+  'every step': [{}, '{:via, :global, {Rooms, id}}', 'use GenServer, restart: :temporary', accepting, '!Registry'],
+  'a child_spec/1 without a restart': [
+    { client: 'def child_spec(id), do: %{id: id, start: {__MODULE__, :start_link, [id]}}' },
+    '[id]}, restart: :temporary}',
+    '!use GenServer,',
+  ],
+  'a map at the start': [
+    { '{__MODULE__, id}': '%{id: id, start: {Room, :start_link, [id]}, restart: :transient}' },
+    '[id]}, restart: :temporary',
+  ],
+  'a lookup whose list is used': [
+    { client: 'def size(id), do: length(Registry.lookup(Rooms, id))' },
+    'for(pid <- [:global.whereis_name({Rooms, id})], is_pid(pid), do: {pid, nil})',
+  ],
+  'a lookup that must succeed': [
+    { client: 'def pid(id) do\n    [{pid, _}] = Registry.lookup(Rooms, id)\n    pid\n  end' },
+    'pid = :global.whereis_name({Rooms, id}) true = is_pid(pid) pid',
+  ],
+  'types, doctests and tests': [
+    {
+      client: '@type name :: {:via, Registry, {module, term}}\n  @doc "iex> name()\\n{:via, Registry, {Rooms, 1}}"\n  def name, do: via(1)',
+      'test/room_test.exs': 'defmodule RoomTest do\n  test "closed", do: assert(Registry.lookup(Rooms, 1) == [])\nend\n',
+    },
+    ':global.whereis_name({Rooms, 1}) == :undefined',
+    '!Registry',
+  ],
+  'another registry stays': [{ event: 'Registry.lookup(Others, id)' }, 'Registry.lookup(Others, id)'],
+  'a name that is taken stays an error': [{ '-> {:ok, pid}': '-> {:error, pid}', '{:ok, _pid} = ': 'socket = ' }, `!${accepting}`],
+  'a start without a lookup': [{ [opening]: start }, `!${accepting}`],
+  'a start whose result is matched': [{ [`[] -> ${start}`]: `[] -> {:ok, _} = ${start}` }, `{:ok, _} = case ${start} do ${accepting}`],
+  'a lookup in the caller': [
+    { [opening]: start, '{:ok, _pid} = Room.open(id)': 'if Registry.lookup(Rooms, id) == [] do\n      {:ok, _} = Room.open(id)\n    end' },
+    `case Room.open(id) do ${accepting}`,
+  ],
+  'a listing for a request': [{ client: keys, mount: 'Room.ids()' }, 'for({Rooms, key} <- :global.registered_names(), do: key)'],
+  'a listing for a template': [{ client: `${keys}\n  def list(assigns), do: ~H"{Room.ids()}"` }, '!node(pid) == node()'],
+  'a listing for metrics': [{ client: keys }, 'node(pid) == node()'],
+  "a request's count of the children": [
+    { mount: 'IO.puts(DynamicSupervisor.count_children(RoomSupervisor).active)' },
+    'length(for({Rooms, key} <- :global.registered_names(), do: key))',
+  ],
+  "a caller's pid in the process": [
+    { server: 'users = Enum.filter(users, &Process.alive?/1)' },
+    '&(:rpc.call(node(&1), Process, :alive?, [&1], 5_000) == true)',
+  ],
+  "the process's pid in a helper": [
+    {
+      '{:ok, _pid} = Room.open(id)': '{:ok, pid} = Room.open(id)\n    Pids.gone?(pid)',
+      'lib/pids.ex': 'defmodule Pids do\n  def gone?(pid), do: not Process.alive?(pid)\nend\n',
+    },
+    'not (:rpc.call(node(pid), Process, :alive?, [pid], 5_000) == true)',
+  ],
+  'pids that are local or unrelated': [
+    { server: 'Process.send_after(self(), :tick, 9)', 'lib/pids.ex': 'defmodule Pids do\n  def size(pid), do: Process.info(pid)\nend\n' },
+    '!:rpc',
+  ],
+  'a reload, if every request starts the process': [{ init: 'Repo.get(Save, id)', event: 'Room.open(id)' }, ':temporary'],
+  'a reload that no restart makes': [{ init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' }, ':global'],
+  'a table that only the process uses': [{ server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' }, ':global'],
+  'two reported servers': [
+    { 'lib/other.ex': other('', inRooms), mount: 'Other.open(id)\n    Other.add(id)' },
+    'defmodule Other do use GenServer, restart: :temporary',
+    '!Registry',
+  ],
+};
+
+for (const [name, [variant, ...parts]] of Object.entries(edited)) {
+  test(`edits: ${name}`, () => {
+    const { code, reason } = outcomeOf(variant);
+    assert.ok(code, reason);
+    for (const part of parts) assert.equal(code.includes(part.replace(/^!/, '')), !part.startsWith('!'), `${part}\n${code}`);
+  });
+}
+
+/** The pattern matches `LINE // MESSAGE`. */
+const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
+  'a computed atom': [{ '{:via, Registry, {Rooms, id}}': ':"room_#{id}"' }, /defp via.*needs a name in a `Registry`/],
+  'a value': [{ '{Rooms, id}}': '{Rooms, id, :open}}' }, /:open.*has a value/],
+  'a dispatch': [{ event: 'Registry.dispatch(Rooms, id, & &1)' }, /^Registry\.dispatch.*no counterpart/],
+  'a select with a condition': [{ event: 'Registry.select(Rooms, [{{:"$1", :_, :_}, [{:>, :"$1", 1}], [:"$1"]}])' }, /^Registry\.select/],
+  listeners: [{ 'name: Rooms': 'name: Rooms, listeners: [Log]' }, /listeners.*this option/],
+  'a registry that is passed on': [{ boot: 'Metrics.watch(Rooms)' }, /^Metrics\.watch.*cannot follow/],
+  'a registry that is computed': [{ event: 'Registry.lookup(socket.assigns.registry, id)' }, /assigns\.registry.*which registry/],
+  'a quote': [{ client: 'defmacro count, do: quote(do: Registry.count(Rooms))' }, /defmacro.*`quote`/],
+  'a template': [{ client: 'def size(assigns), do: ~H"{Registry.count(Rooms)}"' }, /~H.*template/],
+  'a doctest': [{ client: '@doc "iex> Registry.count(Rooms)"\n  def name, do: 1' }, /iex>.*doctest/],
+  'a server that is not reported': [{ 'lib/other.ex': other('', inRooms) }, /start_link.*also holds `Other`/],
+  'a server whose finding is suppressed': [
+    {
+      'lib/other.ex': other('# netsplit:disable-for-next-line state-on-one-node -- a buffer', inRooms),
+      mount: 'Other.open(id)\n    Other.add(id)',
+    },
+    /also holds `Other`/,
+  ],
+  'a supervisor in the registry': [
+    { client: 'def tasks(id), do: Task.Supervisor.start_link(name: via({:tasks, id}))' },
+    /Task\.Supervisor/,
+  ],
+  'a child at boot': [{ 'children = [': 'children = [\n      {Room, :lobby},' }, /:lobby.*another way/],
+  'children that are computed at boot': [{ boot: 'IO.inspect(Enum.map([1], &{Room, &1}))' }, /Enum\.map.*another way/],
+  'an open at boot': [{ 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' }, /:lobby.*without a request/],
+  'a start without a supervisor': [{ mount: 'Room.start_link(id)' }, /^Room\.start_link.*another way/],
+  'a restart that is computed': [{ 'use GenServer': 'use GenServer, restart: Settings.restart()' }, /Settings.*`restart`/],
+  'a reload': [{ init: 'Repo.get(Save, id)' }, /^Repo\.get.*stored state/],
+  'a reload after a message to itself': [
+    { init: 'send(self(), :load)', client: 'def handle_info(:load, [id]), do: {:noreply, Vault.fetch(id)}' },
+    /Vault.*stored state/,
+  ],
+  'a test of a restart': [
+    { 'test/room_test.exs': 'defmodule RoomTest do\n  test "restarts", do: Process.exit(elem(Room.open(1), 1), :kill)\nend\n' },
+    /"restarts".*expect a restart/,
+  ],
+  'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*own node/],
+  'subscribers in a registry': [
+    { server: 'Registry.dispatch(Fans, 1, & &1)', mount: 'Registry.register(Fans, 1, nil)' },
+    /dispatch.*shares a registry/,
+  ],
+  'a table that callers read': [{ server: ':ets.insert(:seen, {user})', mount: ':ets.tab2list(:seen)' }, /insert.*an ETS table/],
+  'a table that callers write': [{ server: ':ets.lookup(:invited, user)', mount: ':ets.insert(:invited, {id})' }, /lookup.*an ETS table/],
+  'a named process that callers read': [
+    { server: 'Agent.update(Scores, &[user | &1])', mount: 'Agent.get(Scores, & &1)' },
+    /process `Scores`/,
+  ],
+  'a file': [{ server: 'File.write!("users", user)' }, /writes a file/],
+  'an upload': [{ server: 'File.read!(user.photo)' }, /file that it is given/],
+  'a process in another registry': [
+    { 'lib/other.ex': other('', '{:via, Registry, {Others, id}}'), server: 'Other.add(user)' },
+    /uses `Other`/,
+  ],
+  'monotonic times': [{ server: 'System.monotonic_time()', event: 'System.monotonic_time()' }, /monotonic clock/],
+  'a key from a counter': [{ 'Room.open(id)': 'Room.open({id, System.unique_integer()})' }, /unique_integer.*this count/],
+  'Process.info': [{ mount: 'Process.info(elem(Room.open(id), 1))' }, /^Process\.info.*raises/],
+  'a timer for a caller': [{ server: 'Process.send_after(user, :tick, 9)' }, /^Process\.send_after.*raises/],
+  'work after the start': [
+    { [`[] -> ${start}`]: `[] ->\n        {:ok, pid} = ${start}\n        {join(id, :host), pid}` },
+    /start_child.*first/,
+  ],
+  'a start just after a stop': [{ event: 'GenServer.stop(socket.assigns.room)\n    Room.open(id)' }, /^Room\.open.*after stopping/],
+  'a listing for a request and for a shutdown': [
+    { client: keys, mount: 'Room.ids()', '  use Application': '  use Application\n  def prep_stop(_state), do: Room.ids()' },
+    /prep_stop.*its own node/,
+  ],
+};
+
+for (const [name, [variant, pattern]] of Object.entries(refused)) {
+  test(`refuses: ${name}`, () => {
+    const { code, reason = '' } = outcomeOf(variant);
+    assert.equal(code, undefined);
+    assert.match(reason, pattern);
+  });
+}
+
+test('the caveat names what stays local, and offers discovery only if nothing connects the nodes', () => {
+  const children = 'children = [\n      {Cluster.Supervisor, [[gossip: [strategy: Cluster.Strategy.Gossip]]]},';
+  const { caveat } = outcomeOf({ client: keys, 'lib/other.ex': other('', '__MODULE__'), 'children = [': children });
+  assert.match(caveat, /Still local to each node: the listing in `Room\.ids\/0`, `Other` and/);
+  assert.doesNotMatch(caveat, /discovery/);
+  assert.match(outcomeOf({}).caveat, /Nothing connects the nodes yet/);
+});
