@@ -16,6 +16,8 @@ const docPageByKind: Readonly<Record<ScenarioFileKind, string>> = { race: 'docs/
 export interface FileArgument {
   readonly file: string;
   readonly line?: number;
+  /** The content of a file that was not saved. */
+  readonly text?: string;
 }
 
 /** Code in a file. `quoted` is its syntax tree as the agent encoded it. */
@@ -95,11 +97,11 @@ function contentOf(kind: ScenarioFileKind, file: string, shown: string): Buffer 
 export async function readScenarioFile<Block extends { readonly name: string; readonly line: number }>(
   kind: ScenarioFileKind,
   root: string,
-  { file, line }: FileArgument,
+  { file, line, text }: FileArgument,
   parse: (text: string) => Promise<ParseResult<Block>>,
 ): Promise<{ shown: string; prelude: ParsedSource; blocks: readonly Block[] }> {
   const shown = path.relative(root, resolveSymlinks(file));
-  const decoded = decodeText(contentOf(kind, file, shown));
+  const decoded = text !== undefined ? { text } : decodeText(contentOf(kind, file, shown));
   if ('reason' in decoded) throw new LabError(`${shown} cannot be read: it is ${decoded.reason}. Save it as UTF-8.`);
   // Convert each lone CR to LF, since Elixir accepts only LF and CRLF as line endings.
   const parsed = await parse(decoded.text.replace(/\r(?!\n)/g, '\n'));

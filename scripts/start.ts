@@ -1,13 +1,16 @@
-// npm start [-- PATH…]: runs `netsplit check` on a few files of the example project, or on the given paths.
+// npm start [-- PATH…]: runs `netsplit check` on a few files of the examples, or on the given paths.
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from './root';
 
-const exampleFiles = ['leader', 'node_monitor', 'stocktake'].map((name) => `examples/inventory/lib/inventory/${name}.ex`);
+const exampleFiles = [
+  ...['leader', 'node_monitor', 'stocktake'].map((name) => `examples/inventory/lib/inventory/${name}.ex`),
+  'examples/rooms/lib/rooms/room.ex',
+];
 
 const nextSteps = `
-These files are from an example with planted bugs. Next:
-  npm start -- examples/inventory    checks the whole example
+These files are from examples with planted bugs. docs/second-node.md fixes the one in examples/rooms. Next:
+  npm start -- examples/inventory    checks a whole example
   npm start -- path/to/your/project  checks your project, without compiling or changing it`;
 
 const requestedPaths = process.argv.slice(2);

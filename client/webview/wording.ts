@@ -65,6 +65,7 @@ const phraseReplacements: readonly (readonly [RegExp, string])[] = [
   [/`netsplit decide --kind (\w+)`/g, 'ask the wizard about the $1'],
   [/`netsplit drill --from-tests`/g, '“Run the tests on two nodes”'],
   [/`netsplit drill --from-tests --fix`/g, '“Find a fix”'],
+  [/`netsplit drill --finding[ =][^`]*`/g, '“Run this on real nodes” on its squiggle'],
   [/`netsplit\srace\s--fix`/g, '“Find a fix” after a race'],
   [/`netsplit drill --from-tests --scenario rolling`/g, 'A run of the tests on two nodes with restarts'],
   [/`netsplit verify`/g, '“Verify my fix”'],

@@ -6,7 +6,7 @@ const product = /^(?:core|design|doctor|host|lab|server|cli|snippets)\//;
 const data = /(?<!\.ts)$/;
 const manual = /^(?:docs\/|[^/]+\.md$)/;
 const templates = /^(?:design|snippets|test\/generated)\//;
-const lab = /^(?:lab|mix|examples|core\/race-fixes|cli\/src\/(?:commands\/)?(?:lab|race|drill|verify|assistant)|test\/proofs)\b/;
+const lab = /^(?:lab|mix|examples|core\/(?:race-fixes|drafts)|cli\/src\/(?:commands\/)?(?:lab|race|drill|verify|assistant)|test\/proofs)\b/;
 
 /** What tests run or read without importing it, by their path below test/. The first match applies; without one, any change counts. */
 const subjects: readonly (readonly [tests: RegExp, ...subjects: RegExp[]])[] = [

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { splitShellWords } from '../../cli/src/action/words';
 import { applicationModule } from '../../design/code/supervision';
+import { type Step, shows, stepsOf } from '../support/console-blocks';
 import { withNeeds, withSnippet } from '../support/snippet-needs';
 import { expand, snippet } from '../support/snippets';
 import { commandsNeedingProcess, directory, git, netsplit, read, write } from './netsplit';
@@ -16,31 +16,7 @@ const mixProject = `defmodule Shop.MixProject do
 end
 `;
 
-interface Step {
-  readonly command: string;
-  readonly words: readonly string[];
-  readonly shown: string;
-}
-
-function stepsOf(block: string): readonly Step[] {
-  return block
-    .split(/^\$ /m)
-    .slice(1)
-    .map((text) => {
-      const [command = '', ...output] = text.split('\n');
-      return { command, words: splitShellWords(command.replace(/^mix (?=netsplit)| {2}#.*/g, '')), shown: output.join('\n') };
-    });
-}
-
 const needsNodes = ({ words: [program, name = ''] }: Step): boolean => program === 'netsplit' && commandsNeedingProcess.includes(name);
-
-const unwrapped = (text: string): string => text.replace(/\s+/g, ' ').trim();
-
-/** Whether `shown` is all of `printed`, where `…` stands for any text and lines may be wrapped differently. */
-function shows(shown: string, printed: string): boolean {
-  const parts = shown.split('…').map((part) => unwrapped(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`).test(unwrapped(printed));
-}
 
 /** Returns what a terminal shows for a command. */
 async function outputOf([program, ...args]: readonly string[], cwd: string): Promise<string> {

@@ -105,3 +105,25 @@ test('a template file that uses the registry prevents the edit, also from the ca
   assert.match((await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd })).stdout, reason);
   assert.match((await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd })).stderr, reason);
 });
+
+test('the report has the command of the drill, also for information that gets only one line', async (t) => {
+  for (const mix of [project['mix.exs'], project['mix.exs'].replace('{:libcluster, "~> 3.5"}', '')]) {
+    const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd: directory(t, { ...project, 'mix.exs': mix }) });
+    assert.match(stdout, mix.includes('libcluster') ? /^warning\[state-on/m : /^info\[state-on-one-node] lib/m);
+    assert.match(stdout, /^ += drill: netsplit drill --finding lib\/game\.ex:5$/m);
+  }
+});
+
+test('a draft finds a start that names the server by another alias', async (t) => {
+  const lobby =
+    'defmodule Lobby do\n  alias Game, as: Server\n  def enter(id, token), do: DynamicSupervisor.start_child(Rooms, {Server, id})\nend\n';
+  const game = server('Game').replace(/ {2}def open.*/, '');
+  const cwd = directory(t, {
+    ...project,
+    'lib/game.ex': game,
+    'lib/lobby.ex': lobby,
+    'lib/page.ex': page('Lobby.enter(id, socket)', 'Game.add(id, item)'),
+  });
+  assert.equal((await netsplit(['drill', '--finding', 'lib/game.ex:5', '--save'], { cwd })).status, 2);
+  assert.match(read(cwd, 'test/netsplit/game.drill.exs'), /Lobby\.enter\("drill", raise\("TODO: a value for token"\)\)/);
+});

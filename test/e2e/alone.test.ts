@@ -95,6 +95,12 @@ async function closeUntitled(): Promise<void> {
   await untitled().waitFor({ state: 'hidden' });
 }
 
+step('the first step opens a room that each node has for itself', async () => {
+  await press('Open a room that breaks on two nodes');
+  await untitled().locator('.squiggly-warning, .squiggly-info').first().waitFor();
+  await closeUntitled();
+});
+
 step('the first step opens an example, whose bug is underlined', async () => {
   await press('Open an example with a bug');
   await untitled().locator('.squiggly-error').first().waitFor();

@@ -7,7 +7,15 @@ import { startOracle } from './oracle';
 import { elixirFiles, readSource } from './sources';
 
 const applications = ['examples/inventory', 'examples/inventory-fixed'];
-const others = ['examples/presence', 'examples/ledger', 'examples/tickets', 'examples/board', 'examples/election', 'examples/guests'];
+const others = [
+  'examples/presence',
+  'examples/ledger',
+  'examples/tickets',
+  'examples/board',
+  'examples/election',
+  'examples/guests',
+  'examples/rooms',
+];
 
 const oracle = await startOracle();
 after(() => oracle.stop());

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { compiledLibraries } from './namespaces/release';
 import { hexEnv } from './project';
 
-/** Copies `examples/guests`, whose dependencies then are applications of the compiled libraries. Returns the variables that it needs. */
-export function copyGuests(folder: string): Readonly<Record<string, string>> {
-  cpSync('examples/guests', folder, { recursive: true, filter: (file) => !/^(?:_build|deps|mix\.lock)$/.test(path.basename(file)) });
+/** Copies an example on LiveView, whose dependencies then are applications of the compiled libraries. Returns the variables that it needs. */
+export function copyGuests(folder: string, example = 'examples/guests'): Readonly<Record<string, string>> {
+  cpSync(example, folder, { recursive: true, filter: (file) => !/^(?:_build|deps|mix\.lock)$/.test(path.basename(file)) });
   const file = path.join(folder, 'mix.exs');
   const text = readFileSync(file, 'utf8');
   const names = [...text.matchAll(/\{(:\w+), "/g)].map(([, name]) => `${name}, `).join('');

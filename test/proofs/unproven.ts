@@ -12,6 +12,7 @@ export const unproven: Readonly<Record<string, string>> = {
   'ra-config-durability': 'Its edit sets the directory in production, and the lab refuses that environment.',
   'ra-timeout-as-failure': 'No scenario is sure to commit a command after its caller has timed out.',
   'remote-anonymous-function': 'It fails only between two versions, and a proof runs one.',
+  'state-on-one-node': 'Its proof is the drill that it drafts, which test/lab/second-node.test.ts runs before and after the edit.',
   'swarm-static-quorum-misconfigured': 'Swarm is unmaintained, and is not among the libraries of test:hex.',
   'syn-wall-clock-conflict': 'Its edit breaks a tie, and no scenario makes two nodes register in the same nanosecond.',
 };

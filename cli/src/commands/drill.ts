@@ -6,6 +6,7 @@ import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FunctionSurvey } from '../../../lab/history/traffic';
 import { askToExplore, describeFunctionsToExplore } from '../drill/consent';
+import { type DraftedDrill, draftOfFinding } from '../drill/draft';
 import { historyText, readHistory, writeFileForFlag, writeTimelineToCache } from '../drill/files';
 import { firstStopReason, judgeDrill, occurrencesOf, problemsOf, withPossibleCauses } from '../drill/findings';
 import { runFromTests } from '../drill/from-tests/run';
@@ -13,6 +14,7 @@ import { jsonDrillReport } from '../drill/json';
 import { sourceLinks } from '../drill/links';
 import { nextStep } from '../drill/next-command';
 import {
+  checkFindingFlags,
   checkFromTestsFlags,
   checkRenderFlags,
   drillFilesOf,
@@ -25,6 +27,7 @@ import { type CauseCandidate, findCauseCandidates } from '../drill/possible-caus
 import { drillProgressFormatter } from '../drill/progress';
 import { coverageGapsOf, formatSummary, verdictOf, whyInconclusive } from '../drill/summary';
 import { coverageOf, describeScenarioTotals, formatDrill } from '../drill/text';
+import { hasHeld, untestedFindingNotes } from '../drill/untested-findings';
 import { createPathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, labCommand, type ReportWording } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
@@ -43,6 +46,7 @@ Or run your tests with their steps on two nodes, and report state that only one 
 
 Usage: netsplit drill [FLAG…] --from-tests [TEST_FILE[:LINE]…]
        netsplit drill [FLAG…] [FILE[:LINE]…]
+       netsplit drill [FLAG…] --finding PATH:LINE
        netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]… [--eventually EXPR]…
        netsplit drill [FLAG…] --put EXPR --get EXPR [--consistency LEVEL]
        netsplit drill [FLAG…] [--explore] [--from REF]
@@ -65,6 +69,7 @@ Examples:
   netsplit drill --from-tests
   netsplit drill --from-tests --scenario rolling test/shop_web
   netsplit drill
+  netsplit drill --finding lib/shop/room.ex:12 --save
   netsplit drill --explore --save
   netsplit drill --from origin/main --explore
   netsplit drill --scenario cut --scenario kill --repeat 5
@@ -91,6 +96,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const { cwd } = host;
   const saved = parsed.value('render');
   if (saved !== undefined) checkRenderFlags(parsed);
+  checkFindingFlags(parsed);
   const overrides = readOverrides(parsed);
   const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
   const choice = readExploreOptions(parsed);
@@ -99,14 +105,17 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   if (saved !== undefined)
     return reportDrills({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
 
-  const files = drillFilesOf(parsed, labRun, cwd);
+  const draft = parsed.has('finding') ? await draftOfFinding(parsed, project.requireRoot(), host) : undefined;
+  const files = draft ? [draft.argument] : drillFilesOf(parsed, labRun, cwd);
   const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
   const root = project.requireRoot();
   // With `--format events`, lint first: each drill is reported as it ends, and linting then would delay those still running.
   const candidates = parsed.value('format') === 'events' ? await findCauseCandidates(root, parsed.value('config'), host) : undefined;
-  const narration = drillProgressFormatter((history) =>
-    withPossibleCauses(judgeDrill(history, root, lab), candidates ?? [], root, createPathFormatter(cwd, root), lab),
-  );
+  const shown = createPathFormatter(cwd, root);
+  const narration = drillProgressFormatter((history) => {
+    const untested = untestedFindingNotes([history], candidates ?? [], shown);
+    return withPossibleCauses(judgeDrill(draft?.placed(history) ?? history, root, lab), candidates ?? [], root, shown, lab, untested);
+  });
   const result = await runInLab(parsed, host, root, narration, (options) => {
     const explore = choice && {
       ...choice,
@@ -115,7 +124,14 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
     return lab.drill(planner, { ...asked, ...options, explore });
   });
   if (parsed.has('explore-list')) return 0;
-  return reportDrills(result, parsed, host, labRun, candidates);
+  return reportDrills(
+    draft ? { root: result.root, histories: result.histories.map(draft.placed) } : result,
+    parsed,
+    host,
+    labRun,
+    candidates,
+    draft,
+  );
 }
 
 /**
@@ -142,14 +158,20 @@ async function reportDrills(
   host: Host,
   { lab, report: reporter }: LabCommandContext,
   known?: readonly CauseCandidate[],
+  draft?: DraftedDrill,
 ): Promise<ExitStatus> {
   const verdicts = histories.map((history) => judgeDrill(history, root, lab));
   const isInterrupted = !parsed.has('render') && histories.some(({ stopped }) => stopped?.why === 'interrupted');
   const keepsFiles = isInterrupted && !verdicts.some(({ result }) => result.scenarios.some(hasResult));
   const unwritten = keepsFiles ? [] : writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
   const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
-  const candidates = known ?? (hasFailed ? await findCauseCandidates(root, parsed.value('config'), host) : []);
-  const drills = verdicts.map((verdict) => withPossibleCauses(verdict, candidates, root, createPathFormatter(host.cwd, root), lab));
+  const lastHeld = parsed.has('render') || draft ? undefined : verdicts.filter(({ result }) => hasHeld(result)).at(-1);
+  const candidates = known ?? (hasFailed || lastHeld ? await findCauseCandidates(root, parsed.value('config'), host, hasFailed) : []);
+  const shownPath = createPathFormatter(host.cwd, root);
+  const untested = untestedFindingNotes(histories, candidates, shownPath);
+  const drills = verdicts.map((verdict) =>
+    withPossibleCauses(verdict, candidates, root, shownPath, lab, verdict === lastHeld ? untested : []),
+  );
   const results = drills.map(({ result }) => result);
   const html = () =>
     lab.htmlOf(
@@ -160,6 +182,7 @@ async function reportDrills(
   const written = !keepsFiles && undrawn.length === 0 ? parsed.value('html') : undefined;
   const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? writeTimelineToCache(html(), root, host.env) : written;
   const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
+  const drafted = draft?.saved === undefined ? undefined : [draft.saved];
   const long: ReportWording = {
     ran: describeScenarioTotals(results),
     coverage: () => [...coverageOf(results), ...pointer],
@@ -169,7 +192,7 @@ async function reportDrills(
     ran: (all) => verdictOf(all, results),
     coverage: () => [...coverageGapsOf(results), ...pointer],
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
-    next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: [] })),
+    next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: drafted ?? [] })),
   };
   // Events include the source of a drill that has no file yet, so that an editor can offer to save it.
   const unsaved = parsed.value('format') === 'events' && specs.find(({ place }) => !place);
@@ -185,7 +208,7 @@ async function reportDrills(
     ...(parsed.has('verbose') ? long : short),
     json: (all, shown) => ({ ...jsonDrillReport(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
   });
-  const saved = parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : [];
+  const saved = drafted ?? (parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : []);
   const ending: NextStepContext = { kind: 'drill', parsed, host, root, saved };
   printNextStep(nextStep(found, drills, ending), ending);
   return status;

@@ -49,7 +49,7 @@ export const bootHangRules: readonly string[] = ['rpc-infinite-timeout', 'mnesia
 /** For each rule of a drill, the rules of `check` whose findings can cause such a failure, the likeliest first. */
 export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-application-exits': [...crashRules, 'global-name-already-started'],
-  'drill-assertion-fails': [],
+  'drill-assertion-fails': ['state-on-one-node'],
   'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes'],
   'drill-calls-fail': [...crashRules.slice(1), 'global-singleton-no-takeover'],
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],

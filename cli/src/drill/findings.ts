@@ -17,6 +17,7 @@ import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
 import { severities } from '../output/report';
 import { type CauseCandidate, possibleCausesOf } from './possible-causes';
+import { hasHeld } from './untested-findings';
 
 export interface JudgedDrill {
   readonly history: DrillHistory;
@@ -51,14 +52,20 @@ function withFromTestsHint(result: DrillResult, root: string): DrillResult {
   return { ...result, coverage: [...result.coverage, pointer] };
 }
 
-/** Adds possible causes to each failure whose source file exists. The timeline links to them; other reports list them in `details`. */
+/**
+ * Adds possible causes to each failure whose source file exists. The timeline links to them; other reports list them in `details`. A drill
+ * that held gets the notes on `untested` findings.
+ */
 export function withPossibleCauses(
-  { history, result }: JudgedDrill,
+  { history, result: judged }: JudgedDrill,
   candidates: readonly CauseCandidate[],
   root: string,
   shown: PathFormatter,
   lab: typeof Lab,
+  untested: readonly string[] = [],
 ): JudgedDrill {
+  const notes = hasHeld(judged) ? untested : [];
+  const result = { ...judged, coverage: [...judged.coverage, ...notes], gaps: [...(judged.gaps ?? []), ...notes] };
   const failures = result.failures.map((failure): DrillFailure => {
     const possibleCauses = existsSync(path.resolve(root, failure.place.path)) ? possibleCausesOf(failure, candidates) : [];
     return possibleCauses.length > 0 ? { ...failure, possibleCauses } : failure;
@@ -136,7 +143,7 @@ export function problemsOf(drills: readonly JudgedDrill[], isShard: boolean): re
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
     return [...reasons].map(([reason, names]) => {
       // In a scripted drill, the reason starts with the `file:line` of the step.
-      const [, file, line, text] = (drill.script && /^(.+?\.drill\.exs):(\d+): (.*)$/s.exec(reason)) ?? [];
+      const [, file, line, text] = (drill.script && /^(.+?\.exs?):(\d+): (.*)$/s.exec(reason)) ?? [];
       if (file) return { message: `${prefix}${text}`, place: { path: file, line: Number(line) } };
       return { message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place };
     });

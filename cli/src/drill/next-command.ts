@@ -18,6 +18,8 @@ export function nextStep(report: Report, drills: readonly JudgedDrill[], ending:
   const verify = parsed.has('render') ? again : verifyAdvice(ending, hasFile);
   const findings = drillFindingsOf(report);
   const cause = findings.flatMap(({ finding }) => finding.failure.possibleCauses ?? []).find(({ hasEdit }) => hasEdit)?.place;
+  if (findings.length > 0 && parsed.has('finding') && !parsed.has('save'))
+    return 'Add `--save` to keep this drill: after your fix, there is no finding to draft it from.';
   if (cause)
     return `${formatCommand(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${verify}`;
   if (findings.length > 0) return verify;

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { limits } from '../../../core/text/limits';
+import { isOneOf } from '../../../core/text/one-of';
 import type { ExploreOptions } from '../../../lab/drill/calls/explore';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
@@ -33,12 +34,15 @@ const fromTestsFlags: Flags = {
     help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that pass the drill and your tests, and report what remains',
   },
   diff: { help: 'with --from-tests: print the edits that --fix would apply, and change nothing' },
-  finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the findings with their write, read, store or test at this line' },
 };
 
 const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the stores'), ...bootFlags };
 
 const runFlags: Flags = {
+  finding: {
+    value: 'PATH:LINE',
+    help: 'draft a drill for this finding of `netsplit check`, and run it; with --from-tests and --fix\nor --diff: only the findings with their write, read, store or test at this line',
+  },
   ...fromTestsFlags,
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
   nodes: {
@@ -75,7 +79,7 @@ const runFlags: Flags = {
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
   serial: { help: 'run one cluster at a time, for clusters that share a store outside their nodes' },
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
-  save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
+  save: { help: 'write the drill of these flags, or of --finding, to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
   ...limitFlags,
 };
@@ -97,11 +101,20 @@ export function checkFromTestsFlags(parsed: ParsedArguments): void {
   for (const flag of Object.keys(fromTestsFlags)) requireCompanionFlag(parsed, flag, ['from-tests']);
 }
 
+/** A draft is a whole drill, so no flag may describe another. */
+export function checkFindingFlags(parsed: ParsedArguments): void {
+  rejectConflictingFlags(parsed, 'finding', [...expressionFlags, 'explore', 'explore-list', 'no-files', 'from']);
+  const [file] = parsed.positionals;
+  if (parsed.has('finding') && file !== undefined) throw new Failure(`\`--finding\` cannot be combined with files; got \`${file}\`.`);
+}
+
 export function readFromTestsOptions(parsed: ParsedArguments): { readonly rolling: boolean } {
   rejectConflictingFlags(
     parsed,
     'from-tests',
-    Object.keys(ownFlags).filter((flag) => !(flag in fromTestsFlags || flag in limitFlags || flag === 'scenario' || flag === 'verbose')),
+    Object.keys(ownFlags).filter(
+      (flag) => !(flag in fromTestsFlags || flag in limitFlags || isOneOf(flag, 'finding', 'scenario', 'verbose')),
+    ),
   );
   const other = parsed.values('scenario').find((name) => name !== 'rolling');
   if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);

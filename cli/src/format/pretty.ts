@@ -7,6 +7,7 @@ import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { caveatsOf } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
+import { drillCommandAt, secondNodeRule } from '../output/drill-command';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { codeFrame } from './frame';
@@ -20,7 +21,11 @@ export function formatPretty(report: Report, colours: Colours): string {
   const paragraphs: string[] = [];
   for (const { path, finding } of findings) {
     const isMinor = finding.severity === 'info' || finding.severity === 'hint';
-    if (isMinor && report.isAbridged?.(path)) lines.push(findingLine(report, path, finding, colours));
+    if (isMinor && report.isAbridged?.(path))
+      lines.push(
+        findingLine(report, path, finding, colours),
+        ...drillCommandsOf(report, path, finding).map((command) => `  ${colours.dim('=')} ${colours.bold('drill')}: ${oneLine(command)}`),
+      );
     else paragraphs.push(findingText(report, path, finding, colours));
   }
   if (lines.length > 0) paragraphs.unshift([...lines, colours.dim('For details, name the file or pass `--verbose`.')].join('\n'));
@@ -38,6 +43,9 @@ function findingLine(report: Report, path: string, { rule, severity, message, ra
   const label = severityColour(colours, severity)(`${severity}[${rule.id}]`);
   return `${label} ${colours.bold(`${oneLine(path)}:${line}:${column}`)}  ${oneLine(message)}`;
 }
+
+const drillCommandsOf = (report: Report, path: string, { rule, range }: LintFinding): readonly string[] =>
+  rule.id === secondNodeRule ? [drillCommandAt(path, regionOf(report, path, range).start.line)] : [];
 
 function findingText(report: Report, path: string, finding: LintFinding, colours: Colours): string {
   const { rule, severity, message, range, related = [] } = finding;
@@ -84,6 +92,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     const other = findingOfMergedPlace(at);
     if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested));
   }
+  lines.push(...drillCommandsOf(report, path, finding).map((command) => labelled('drill', command)));
   const design = designCommandOf(finding);
   if (design) lines.push(labelled('design', design.command));
   return lines.join('\n');

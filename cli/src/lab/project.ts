@@ -14,7 +14,7 @@ export interface LabProject {
   requireRoot(): string;
 }
 
-/** Finds the project from, in order: `--project`, a single directory argument, the working directory, or the first file. */
+/** Finds the project from, in order: `--project`, a drill's `--finding`, a single directory argument, the working directory, or the first file. */
 export function projectAndFiles(parsed: ParsedArguments, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
   const projectAt = (given: string): LabProject => {
     const directory = directoryAt(given, cwd);
@@ -28,6 +28,10 @@ export function projectAndFiles(parsed: ParsedArguments, cwd: string, lab: typeo
   const files = parsed.positionals;
   const [first, second] = files;
   const given = parsed.value('project');
+  const finding = withoutLine(parsed.value('finding') ?? '');
+  // `--finding` alone takes a path that `netsplit check` printed, which may be in a project below the working directory.
+  if (given === undefined && finding && !['from-tests', 'fix', 'diff'].some(parsed.has) && existsSync(path.resolve(cwd, finding)))
+    return { project: projectAt(finding), files };
   if (given !== undefined || first === undefined) return { project: projectAt(given ?? '.'), files };
   if (second === undefined && isProjectDirectory(first, cwd)) {
     const project = projectAt(first);

@@ -31,7 +31,8 @@ export interface ProcessName {
 /** `at` is the expression that builds the name. */
 export type PlacedName = ProcessName & { readonly at: Place };
 
-const atomBuilders = /^(?:(?:String|List)\.to_(?:existing_)?atom|Module\.(?:safe_)?concat|:erlang\.(?:binary|list)_to_(?:existing_)?atom)$/;
+export const atomBuilders =
+  /^(?:(?:String|List)\.to_(?:existing_)?atom|Module\.(?:safe_)?concat|:erlang\.(?:binary|list)_to_(?:existing_)?atom)$/;
 
 function isConstant(file: FileFacts, given: Expr, hops = 4): boolean {
   const e = definitionOf(file, given);
@@ -119,10 +120,15 @@ function isOwnIdentity(file: FileFacts, e: Expr): boolean {
 }
 
 /** Returns where the parts of the server's key come from, as far as the code shows it. */
-export function keyOriginsOf(code: Code, server: Server, { kind }: ProcessName): readonly { found: KeyOrigin; at: Place }[] {
-  const key = kind === 'registry' && !server.registry ? ['2/3:via', '1/'] : [];
-  return keyOrigins.at(code, server.path, server.name.id, [...server.name.path, ...key, everything]);
+export function keyOriginsOf(code: Code, server: Server, name: ProcessName): readonly { found: KeyOrigin; at: Place }[] {
+  return keyOrigins.at(code, server.path, server.name.id, [...keyPathOf(server, name), everything]);
 }
+
+/** Returns where the key is within the expression `server.name`. */
+export const keyPathOf = (server: Server, { kind }: ProcessName): Selectors => [
+  ...server.name.path,
+  ...(kind === 'registry' && !server.registry ? ['2/3:via', '1/'] : []),
+];
 
 const registryCallsMemo = onceForName<readonly CallSite[]>();
 

@@ -139,7 +139,8 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
     const where = kind === 'write-lost' ? 'every running node' : nodesMissingWritesText(nodes);
     return `${count} of ${countWithNoun(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${truncateLine(observe, 60)} on ${where}`;
   }
-  if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}`;
+  if (kind === 'assertion-fails')
+    return subject.includes('`') ? `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}` : truncateLine(problem.subject, 100);
   if (kind === 'not-linearizable') return `Not linearizable: ${subject.split('.')[0]}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
   const [before = '', after = ''] = problemSentence({ ...problem, subject }, subjects, '\0').split(' \0');

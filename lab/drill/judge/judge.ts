@@ -62,7 +62,9 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
   return [...new Set([...begun, ...sightings.map(({ scenario }) => scenario)])].map((scenario) => {
     const start = events.find((event) => event.type === 'scenario' && event.scenario === scenario);
     const end = events.filter((event) => event.type === 'scenario-end').find((event) => event.scenario === scenario);
-    const own = sightings.filter((sighting) => sighting.scenario === scenario);
+    const own = sightings.filter(
+      (sighting) => sighting.scenario === scenario && !(sighting.problem.kind === 'crash' && isFalseStart(timeline)),
+    );
     const unknown = own.find(({ problem }) => problem.kind === 'unknown')?.problem.details[0];
     const mixture = scenario === 'deploy' ? judgeMixedVersions(history, timeline) : undefined;
     const failures = mixture
@@ -80,6 +82,10 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
     });
   });
 }
+
+/** Whether a script stopped as invalid before any fault. A crash then comes from its calls, which the control node does not make. */
+const isFalseStart = (timeline: Timeline): boolean =>
+  timeline.events.some((event) => event.type === 'script-end' && event.outcome === 'invalid') && !stateOf(timeline).fault;
 
 const conclusiveRuns = (runs: readonly ScenarioRun[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
 

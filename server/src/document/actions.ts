@@ -1,5 +1,7 @@
 /** Builds the code actions for findings: fixes, suggestions, suppression comments and explanations. Independent of LSP types. */
 
+import { draftDrillFile } from '../../../core/drafts/drill-draft';
+import { hasTodo } from '../../../core/drafts/placeholders';
 import { groupBy } from '../../../core/elixir/facts';
 import { correctedExampleOf } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
@@ -15,8 +17,6 @@ import { placeIn } from '../../../core/workspace/places';
 import type { ConfigureArguments, DesignArguments, LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
 import type { SuggestionFormatting } from '../../../core/workspace/suggestions';
 import { modelIdOfRule } from '../../../design/simulate/rule-presets';
-import { draftDrillFile } from '../lab-files/drill-draft';
-import { hasTodo } from '../lab-files/placeholders';
 import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
 import type { LintText } from './linting';

@@ -2,13 +2,14 @@
  * Generates a race file for the function that contains a finding. Parts that cannot be inferred from the code become
  * `raise "TODO: …"`.
  */
+
+import { fileHeaderLines, isAlias, todo } from '../../../core/drafts/placeholders';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';
 import { descendants, type Expr } from '../../../core/elixir/ir';
 import type { LintFinding } from '../../../core/lint/linter';
 import { raceShapesByRule } from '../../../core/lint/race-shapes';
 import { fileStemOf } from '../../../core/text/elixir';
 import type { RaceFile } from '../../../core/workspace/protocol';
-import { fileHeaderLines, isAlias, todo } from './placeholders';
 
 const nodeLocalStoreModules: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
 

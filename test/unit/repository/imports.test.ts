@@ -66,7 +66,7 @@ const importBoundaries: readonly ImportBoundary[] = [
       'teach',
       'review',
       'workspace',
-      'rules',
+      'drafts rules',
       'race-fixes',
     ]),
     refuses: [

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { possibleCauseRules } from '../../../cli/src/drill/explaining-rules';
+import { drafters } from '../../../core/drafts/drill-draft';
 import { editKindsOf, explain } from '../../../core/lint/explain';
 import { proofOpening } from '../../../core/lint/pages/read';
 import { raceShapesByRule } from '../../../core/lint/race-shapes';
 import { rules } from '../../../core/rules/index';
-import { drafters } from '../../../server/src/lab-files/drill-draft';
 import { provingCommands } from '../../proofs/list';
 import { unproven } from '../../proofs/unproven';
 

@@ -27,7 +27,7 @@ test('every flag in a lab message has an editor wording', () => {
   const left = messages.flatMap(({ file, text }) => {
     // Skip errors about flags and files that the user wrote in the `arguments` setting.
     if (/\/(?:options|flags)\.ts$/.test(file) && /^`--|`--render`/.test(text)) return [];
-    if (/\/(?:next-command|unfinished)\.ts$/.test(file)) return [];
+    if (/\/(?:next-command|unfinished|drill\/draft)\.ts$/.test(file)) return [];
     const own = tools.filter((tool) => file.includes(tool));
     return (own.length === 1 ? own : tools).flatMap((tool) => {
       const shown = rewordForEditor(text, tool);

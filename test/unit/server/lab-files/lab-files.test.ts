@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { resultFor } from '../../../../client/src/lab/later-run';
 import { tools } from '../../../../client/src/lab/tools';
+import { draftDrillFile, drafters } from '../../../../core/drafts/drill-draft';
 import { createExtractor } from '../../../../core/elixir/extract';
 import { raceShapesByRule } from '../../../../core/lint/race-shapes';
 import { rules } from '../../../../core/rules';
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
 import { drillMixEnv } from '../../../../lab/drill/drill';
-import { draftDrillFile, drafters } from '../../../../server/src/lab-files/drill-draft';
 import { draftRaceFile } from '../../../../server/src/lab-files/race-draft';
 import { drillsIn, racesIn } from '../../../../server/src/lab-files/test-items';
 import { marksIn } from '../../../support/carets';
@@ -190,7 +190,10 @@ test('a drill of a name conflict allows two holders during the cut, so that it p
 });
 
 test('the examples of each rule give a drill file that parses and has one drill, and other rules give none', () => {
-  for (const rule of Object.keys(drafters).map(ruleOf)) {
+  // The drill of `state-on-one-node` needs the whole project: see test/unit/core/drafts.
+  for (const rule of Object.keys(drafters)
+    .filter((id) => id !== 'state-on-one-node')
+    .map(ruleOf)) {
     const drafts = casesOf(rule).flatMap(({ bad = '' }) => {
       const whole = /^\s*def /.test(bad) ? `defmodule A do\n${bad}\nend` : bad;
       const text = whole.replace(/defmodule .* do\n/, '$&def leader?, do: ask()\n');

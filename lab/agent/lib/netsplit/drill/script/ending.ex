@@ -108,6 +108,13 @@ defmodule Netsplit.Drill.Script.Ending do
       else: faulty_script(:error, reason, stack, site)
   end
 
+  # The script gave up with `raise "…"`.
+  defp classify(:error, %RuntimeError{} = error, [{module, _, _, _} | _] = stack, site) do
+    if in_file?(module),
+      do: invalid(Text.shorten(error.message), site),
+      else: faulty_script(:error, error, stack, site)
+  end
+
   defp classify(kind, reason, stack, site), do: faulty_script(kind, reason, stack, site)
 
   defp faulty_script(kind, reason, stack, site) do

@@ -2,17 +2,18 @@
  * Generates a drill file that tries to reproduce a finding. Parts that cannot be inferred from the code become
  * TODO placeholders.
  */
-import type { Code } from '../../../core/analysis/summaries/project-code';
-import { definitionOf } from '../../../core/analysis/values/data-flow';
-import { callsIn, type FileFacts, type ModuleDef, textOf } from '../../../core/elixir/facts';
-import type { Expr } from '../../../core/elixir/ir';
-import type { LintFinding } from '../../../core/lint/linter';
-import { nameOfStart, registrationsIn } from '../../../core/project/usage/cluster-names';
-import { fileStemOf } from '../../../core/text/elixir';
-import type { Range } from '../../../core/text/positions';
-import type { LabFile } from '../../../core/workspace/protocol';
+import type { Code } from '../analysis/summaries/project-code';
+import { definitionOf } from '../analysis/values/data-flow';
+import { callsIn, type FileFacts, type ModuleDef, textOf } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
+import type { LintFinding } from '../lint/linter';
+import { nameOfStart, registrationsIn } from '../project/usage/cluster-names';
+import { fileStemOf } from '../text/elixir';
+import type { Range } from '../text/positions';
+import type { LabFile } from '../workspace/protocol';
 import { leaderTestOf } from './leader-expression';
-import { fileHeaderLines, isAlias, todo } from './placeholders';
+import { type Draft, fileHeaderLines, isAlias, todo } from './placeholders';
+import { draftSecondNodeDrill } from './second-node';
 
 /** A finding's location and context. `module` is undefined outside a module, as in a config file. */
 interface FindingSite {
@@ -22,14 +23,6 @@ interface FindingSite {
   readonly module: ModuleDef | undefined;
   /** The module's name, or "the application". Used in the drill's title. */
   readonly subject: string;
-}
-
-/** The name of a drill and its body. */
-interface Draft {
-  readonly title: string;
-  readonly lines: readonly string[];
-  /** The file format that the lines need, if not the first. */
-  readonly version?: number;
 }
 
 /** Returns undefined if no drill can reproduce the finding. */
@@ -58,6 +51,7 @@ export const drafters: Readonly<Record<string, Drafter>> = {
   'quorum-over-strict': draftStrictQuorumDrill,
   'ra-stale-read': draftStaleReadDrill,
   'register-result-ignored': draftNameConflictDrill,
+  'state-on-one-node': ({ code, file, range }) => code && draftSecondNodeDrill(code, file.path, range),
   'swarm-message-unhandled': draftNameConflictDrill,
   'swarm-static-quorum-misconfigured': (site) => draftLibraryQuorumDrill(site, 5),
   'syn-wall-clock-conflict': draftNameConflictDrill,
@@ -68,14 +62,15 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   if (module && !isAlias(module.name)) return undefined;
   const draft = drafters[rule.id]?.({ file, range, code, module, subject: module?.name ?? 'the application' });
   if (!draft) return undefined;
-  const { title, lines, version } = draft;
+  const { title, lines, helpers, version } = draft;
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
     text: [
       ...fileHeaderLines(rule.id, 'drill', lines, version),
       `drill "${title}" do`,
-      ...lines.map((line) => `  ${line}`),
+      ...lines.map((line) => line && `  ${line}`),
       'end',
+      ...(helpers ? ['', ...helpers] : []),
       '',
     ].join('\n'),
   };

@@ -1,5 +1,15 @@
 /** Helpers for generating race and drill files from a finding. */
-import { elixirString } from '../../../core/text/elixir';
+import { elixirString } from '../text/elixir';
+
+/** The name of a drill and its body. */
+export interface Draft {
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** The lines of the functions that follow the drill. */
+  readonly helpers?: readonly string[];
+  /** The file format that the lines need, if not the first. */
+  readonly version?: number;
+}
 
 /** A placeholder that fails loudly. The editor selects the first one. */
 export const todo = (what: string): string => `raise(${elixirString(`TODO: ${what}`)})`;

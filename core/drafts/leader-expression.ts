@@ -2,10 +2,10 @@
  * Builds an Elixir expression that tests whether a node is the leader. Guesses it from the names and return values of the project's public
  * functions.
  */
-import type { Code } from '../../../core/analysis/summaries/project-code';
-import { callsIn, type FileFacts, type FunctionDef, type ModuleDef } from '../../../core/elixir/facts';
-import type { Expr } from '../../../core/elixir/ir';
-import type { Range } from '../../../core/text/positions';
+import type { Code } from '../analysis/summaries/project-code';
+import { callsIn, type FileFacts, type FunctionDef, type ModuleDef } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
+import type { Range } from '../text/positions';
 import { isAlias } from './placeholders';
 
 const leaderWordPattern = '(?:the_|current_|cluster_)?(?:leader|master|primary|coordinator|leading|in_charge)(?:_node)?';
