@@ -72,6 +72,8 @@ const phraseReplacements: readonly (readonly [RegExp, string])[] = [
   [/`netsplit race --save`/g, '“Save as a race file”'],
   [/`netsplit drill --history PATH`/g, 'A drill on the command line'],
   [/ (?:In a clustered project, )?`netsplit (?:drill (?:--explore |--from \S+ )*--save|check --[a-z-]+)`[^.]*\./g, ''],
+  [/, and `netsplit check --apply-suggestion PATH:LINE` applies it/g, ''],
+  [/ and `netsplit check --why PATH:LINE` name\b/g, ' names'],
   [/ --explore-list shows the names\./g, ''],
   [/`netsplit drill --from REF`/g, 'The drill of a deploy'],
   [/ git ref with --from/g, ' git ref with `from` in the drill file'],
