@@ -111,6 +111,9 @@ const other = (name: string, via: string) => `defmodule Other do
   def handle_call(:add, _from, count), do: {:reply, :ok, count + 1}
 end
 `;
+const helper = (body: string) => `defmodule Helper do\n  use GenServer\n  ${body}\nend\n`;
+const ticking = (body: string) => helper(`def handle_info(:tick, id) do\n    ${body}\n    {:noreply, id}\n  end`);
+const closing = 'def close(id), do: GenServer.stop(via(id))';
 const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
 
 /** The edited project has each string. One that starts with `!` must be absent. */
@@ -174,6 +177,18 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
   'a reload, if every request starts the process': [{ init: 'Repo.get(Save, id)', event: 'Room.open(id)' }, ':temporary'],
   'a reload that no restart makes': [{ init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' }, ':global'],
   'a table that only the process uses': [{ server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' }, ':global'],
+  'a sweep of the listed processes': [
+    { client: keys, 'lib/helper.ex': ticking('for id <- Room.ids(), do: Room.join(id, :bot)') },
+    'node(pid) == node()',
+  ],
+  'a stop that no restart follows': [
+    { client: closing, event: 'Room.close(id)', 'use GenServer': 'use GenServer, restart: :transient' },
+    ':temporary',
+  ],
+  'a named process that only counts': [
+    { server: 'GenServer.cast(Helper, :joined)', 'lib/helper.ex': helper('def handle_cast(:joined, count), do: {:noreply, count + 1}') },
+    ':global',
+  ],
   'two reported servers': [
     { 'lib/other.ex': other('', inRooms), mount: 'Other.open(id)\n    Other.add(id)' },
     'defmodule Other do use GenServer, restart: :temporary',
@@ -245,7 +260,78 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     /uses `Other`/,
   ],
   'monotonic times': [{ server: 'System.monotonic_time()', event: 'System.monotonic_time()' }, /monotonic clock/],
+  'a deadline that a helper of the page reads': [
+    { server: 'Clock.now()', event: 'Clock.now()', 'lib/clock.ex': 'defmodule Clock do\n  def now, do: System.monotonic_time()\nend\n' },
+    /def now.*monotonic clock/,
+  ],
+  "the process's timer in a page": [
+    { server: 'Process.send_after(self(), :end, 9)', event: 'Process.read_timer(socket.assigns.room.timer)' },
+    /^Process\.read_timer.*its own node/,
+  ],
+  'a graph in ETS': [{ server: ':digraph.add_vertex(hd(users), user)' }, /^:digraph.*shared memory/],
+  'subscribers in a named process': [
+    { server: 'GenServer.cast(Hub, {:publish, user})', mount: 'GenServer.cast(Hub, {:subscribe, self()})' },
+    /:publish.*process `Hub`/,
+  ],
+  'a named process that forwards to subscribers': [
+    {
+      server: 'GenServer.cast(Helper, {:publish, user})',
+      mount: 'GenServer.cast(Helper, {:subscribe, socket.root_pid})',
+      'lib/helper.ex': helper('def handle_cast({:publish, user}, pids), do: {:noreply, Enum.each(pids, &send(&1, user))}'),
+    },
+    /:publish.*process `Helper`/,
+  ],
+  'a page with a local name': [
+    { server: 'send(:"player_#{user}", :joined)', mount: 'Process.register(self(), :"player_#{id}")' },
+    /^Process\.register.*this name/,
+  ],
+  'a table that a helper of the process writes': [
+    {
+      server: 'GenServer.start_link(Helper, user)',
+      mount: ':ets.tab2list(:seen)',
+      'lib/helper.ex': helper('def init(user), do: {:ok, :ets.insert(:seen, {user})}'),
+    },
+    /def init.*an ETS table/,
+  ],
+  'a local broadcast by a named process': [
+    {
+      server: 'GenServer.cast(Helper, user)',
+      'lib/helper.ex': helper('def handle_cast(user, _), do: {:noreply, Phoenix.PubSub.local_broadcast(PubSub, "room", user)}'),
+    },
+    /handle_cast.*own node/,
+  ],
+  'a timer on each node': [{ 'lib/helper.ex': ticking('Room.join(id, :bot)') }, /:bot.*same process again/],
+  "a stop when a node's last viewer leaves": [
+    {
+      client: closing,
+      event: 'if Registry.lookup(Viewers, id) == [], do: Room.close(id)',
+      'use GenServer': 'use GenServer, restart: :temporary',
+    },
+    /Viewers.*decide to stop/,
+  ],
+  'a stop that resets the process': [{ client: closing, event: 'Room.close(id)' }, /def close.*after this stop/],
+  'a message that resets the process': [
+    {
+      client: 'def reset(id), do: GenServer.cast(via(id), :reset)\n  def handle_cast(:reset, users), do: {:stop, :normal, users}',
+      event: 'Room.reset(id)',
+    },
+    /def reset.*after this stop/,
+  ],
+  'a result for the starter alone': [
+    { [`[] -> ${start}`]: `[] ->\n        {:ok, _} = ${start}\n        {:ok, :host}` },
+    /start_child.*first/,
+  ],
   'a key from a counter': [{ 'Room.open(id)': 'Room.open({id, System.unique_integer()})' }, /unique_integer.*this count/],
+  'a key from a counter, under another alias': [
+    {
+      'lib/rooms.ex': `defmodule Lobby do
+  alias Room, as: Server
+  def create, do: DynamicSupervisor.start_child(RoomSupervisor, {Server, System.unique_integer()})
+end
+`,
+    },
+    /unique_integer.*this count/,
+  ],
   'Process.info': [{ mount: 'Process.info(elem(Room.open(id), 1))' }, /^Process\.info.*raises/],
   'a timer for a caller': [{ server: 'Process.send_after(user, :tick, 9)' }, /^Process\.send_after.*raises/],
   'work after the start': [

@@ -11,7 +11,7 @@ import { splitName } from '../../../../libraries/functions';
 import type { NamedServer } from './members';
 import { callAt, Obstacle } from './obstacle';
 import { wordOf } from './registry-uses';
-import { siteKeyOf } from './server-code';
+import { callsBelowSites, callsOfCallbacks, hasOwnPid, siteKeyOf } from './server-code';
 
 /** `inside` has the calls that the servers make, and `others` the project's servers outside the registry. */
 export function checkLocalTies(code: Code, registry: string, inside: readonly CallSite[], others: readonly NamedServer[]): void {
@@ -24,6 +24,7 @@ export function checkLocalTies(code: Code, registry: string, inside: readonly Ca
     if (access && access.name !== registry && isShared(code, access, isInside))
       throw new Obstacle(placeOf(site), `The process shares ${access.store} with other code, and each node has its own.`);
   }
+  checkCallersHaveNoNames(code, inside);
   for (const { server, name } of others.filter(({ name }) => name.isKeyed && name.kind !== 'other')) {
     const site = [...startsOf(code, server.module), ...sendsTo(code, server, name).map(({ call }) => call)].find(isInside);
     if (site) throw new Obstacle(placeOf(site), `The process uses \`${server.module}\`, whose name stays local to each node.`);
@@ -33,7 +34,7 @@ export function checkLocalTies(code: Code, registry: string, inside: readonly Ca
 const nodeBoundCalls: readonly (readonly [RegExp, string])[] = [
   [/(?:^|\.)(?:local|direct)_broadcast|^:pg2?\.get_local_members/, 'sends to subscribers of its own node'],
   [/^(?:File\.(?:write|cp|copy|rename|touch|mkdir|rm)|:file\.write)/, 'writes a file'],
-  [/^(?::counters|:atomics)\./, 'uses shared memory'],
+  [/^(?::counters|:atomics|:digraph)\./, 'uses shared memory'],
   [/^(?:Process|:erlang)\.register$/, 'registers a local name'],
   [/^(?::gen_tcp|:gen_udp|:ssl|Port)\./, 'uses a socket or a port'],
 ];
@@ -90,7 +91,31 @@ function accessAt(code: Code, site: CallSite): Access | undefined {
   if (!isSend || name === undefined || step.args[0]?.size !== undefined) return undefined;
   const handlers = requestHandlersOf(code, name).filter(({ tags }) => tags.length === 0 || !message || tags.includes(message));
   const isRead = called === 'get' || (called === 'call' && handlers.length > 0 && handlers.every(({ changesState }) => !changesState));
-  return { store: `the process \`${name}\``, word: wordOf(name), name, reads: /^(?:call|get)/.test(called), writes: !isRead };
+  // A cast may subscribe to the receiver, which then answers with messages.
+  const reads =
+    /^(?:call|get)/.test(called) || hasOwnPid(code, site, 1) || callsOfCallbacks(code, name).some((each) => sendsToOther(code, each));
+  return { store: `the process \`${name}\``, word: wordOf(name), name, reads, writes: !isRead };
+}
+
+const sendsToOther = (code: Code, site: CallSite): boolean =>
+  /^(?:Kernel|Process)\.send$/.test(stepAt(site).calls) && !hasOwnPid(code, site, 0);
+
+/** Whether the call reads a table, a cache, a named process or a registry other than `registry`. */
+export function readsLocalState(code: Code, site: CallSite, registry: string): boolean {
+  const access = accessAt(code, site);
+  return access?.reads === true && access.name !== registry && !/setting|file|persistent/.test(access.store);
+}
+
+/** A process that a request has given a local name cannot be reached by that name from another node. */
+function checkCallersHaveNoNames(code: Code, inside: readonly CallSite[]): void {
+  const sends = (site: CallSite): boolean =>
+    sendsToOther(code, site) || /^(?:Process\.whereis|GenServer\.(?:whereis|call|cast))$/.test(stepAt(site).calls);
+  if (!inside.some(sends)) return;
+  const named = code
+    .filesWith([/(?:Process|:erlang)\.register/])
+    .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
+    .find((site) => /^(?:Process|:erlang)\.register$/.test(stepAt(site).calls) && requestsReaching(code, [site]).length > 0);
+  if (named) throw new Obstacle(placeOf(named), 'The process may send to this name, which only its own node knows.');
 }
 
 /** Whether other code reads what the server writes, or a request writes what the server reads. */
@@ -106,13 +131,19 @@ function isShared(code: Code, own: Access, isInside: (site: CallSite) => boolean
     });
 }
 
-/** Each node's monotonic clock has its own origin. `callers` has the calls on the paths to the servers. */
+/** Each node has its own timers, and its own origin of the monotonic clock. `callers` has the calls on the paths to the servers. */
 export function checkClocksAreNotCompared(code: Code, inside: readonly CallSite[], callers: readonly CallSite[]): void {
   const readsClock = (site: CallSite): boolean => libraryEntryOf(code, stepAt(site))?.does === 'reads monotonic clock';
   const keys = new Set(inside.map(siteKeyOf));
-  const outside = callers
-    .flatMap((site) => callSitesInFunction(site.function))
-    .find((site) => readsClock(site) && !keys.has(siteKeyOf(site)));
-  if (outside && inside.some(readsClock))
-    throw new Obstacle(placeOf(outside), "The process reads the monotonic clock too, and two nodes' values cannot be compared.");
+  const modules = new Set(callers.flatMap(({ function: fn }) => (roleOf(fn.path) === 'production' ? fn.module : [])));
+  const sites = [...modules].flatMap((module) => code.functionsOf(module).flatMap(callSitesInFunction));
+  const outside = callsBelowSites(
+    code,
+    sites.filter((site) => !keys.has(siteKeyOf(site))),
+  );
+  const clock = inside.some(readsClock) && outside.find(readsClock);
+  if (clock) throw new Obstacle(placeOf(clock), "The process reads the monotonic clock too, and two nodes' values cannot be compared.");
+  const hasTimer = inside.some((site) => /^(?:Process|:erlang)\.(?:send_after|start_timer)$/.test(stepAt(site).calls));
+  const timer = hasTimer && outside.find((site) => /^(?:Process|:erlang)\.read_timer$/.test(stepAt(site).calls));
+  if (timer) throw new Obstacle(placeOf(timer), 'This may read a timer of the process, which only its own node can do.');
 }

@@ -10,7 +10,7 @@ import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/valu
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
 import { ancestorsOf, firstFound, parentOf } from '../../../../elixir/facts';
-import { atomOrTagOf, type Call, callsBelow, type Expr, isAtom } from '../../../../elixir/ir';
+import { atomOrTagOf, type Call, callsBelow, type Expr, hasPart, isAtom } from '../../../../elixir/ir';
 import { assignmentCode, doBlock } from '../../../../lint/edits/code';
 import { freshName } from '../../../../lint/edits/names';
 import { isOneOf } from '../../../../text/one-of';
@@ -35,8 +35,8 @@ export function openRaceRewrites(code: Code, start: Start, lookups: readonly Cal
     const [opening, ...below] = path.map((each) => callAt(code, each));
     const branches = opening && branchesAt(opening);
     const isPassedOn = below.every((each) => each && usesOfValue(each.file, each.e).every(({ kind }) => kind === 'returned'));
-    if (opening && branches?.otherResults.every(isSuccess) && isPassedOn && !doesMoreAfter(opening, branches.own))
-      return acceptWinner(opening);
+    const isSameForBoth = branches?.otherResults.every(isSuccess) && !namesStarter(branches.own, branches.otherResults);
+    if (opening && branches && isSameForBoth && isPassedOn && !doesMoreAfter(opening, branches.own)) return acceptWinner(opening);
     if (branches?.otherResults.length && branches.otherResults.every(isError) && !outcomes.includes('unmatched')) return [];
     throw new Obstacle(placeOf(site), 'Another node may start the process first. Handle `{:error, {:already_started, pid}}` here.');
   });
@@ -69,6 +69,13 @@ function branchesAt({ file, e }: At): { readonly own: Expr; readonly otherResult
 
 const isSuccess = (result: Expr): boolean => atomOrTagOf(result) === 'ok' || result.kind === 'variable' || isAtom(result, 'nil');
 const isError = (result: Expr): boolean => atomOrTagOf(result) === 'error';
+
+/** Whether the branch of the start has a result such as `{:ok, :created}`, which the loser must not get. */
+function namesStarter(own: Expr, otherResults: readonly Expr[]): boolean {
+  const isMark = (e: Expr): boolean =>
+    e.kind === 'atom' && e.value !== 'ok' && !otherResults.some((other) => hasPart(other, (part) => isAtom(part, e.value)));
+  return resultsOf(own).some((result) => result.kind !== 'call' && result.kind !== 'match' && !isError(result) && hasPart(result, isMark));
+}
 
 /** What follows a start, such as dealing the cards, may be for its starter alone. */
 const doesMoreAfter = ({ file, e }: At, branch: Expr): boolean =>

@@ -19,14 +19,16 @@ import { membersOf, namedServersOf } from './members';
 import { nameRewrites } from './names';
 import { Obstacle } from './obstacle';
 import { openRaceRewrites } from './open-race';
+import { checkChangesAreNotRepeated, checkStopsAreNotDecidedLocally } from './other-nodes';
 import { pidRewrites } from './pids';
 import { usesOfRegistry } from './registry-uses';
 import { checkNoReloadIsLost, checkNoTestExpectsRestart } from './reloads';
-import { restartRewrites } from './restart';
+import { restartRewrites, wasPermanent } from './restart';
 import { editsOf } from './rewrite';
-import { callsOfServer } from './server-code';
+import { callsOfServer, withHelpers } from './server-code';
 import { checkCallersOfStarts } from './start-callers';
 import { startsOfServer } from './starts';
+import { checkNoStopIsReset, stopsOf } from './stops';
 import { callsToSupervisors, terminationRewrites } from './supervisors';
 import { checkTemplates } from './templates';
 
@@ -68,7 +70,10 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
   const starts = members.flatMap(({ server }) => startsOfServer(project, server));
   const inside = members.flatMap((member) => callsOfServer(code, member));
   checkCallersOfStarts(code, starts, inside);
-  checkLocalTies(code, registry, inside, others);
+  const onItsNode = withHelpers(code, inside);
+  checkLocalTies(code, registry, onItsNode, others);
+  const sends = members.flatMap(({ server, name }) => sendsTo(code, server, name));
+  const addressing = [...lookups, ...sends.map(({ call }) => call)];
   const restarts = members.flatMap((member) => {
     const own = starts.filter(({ module }) => module === member.server.module);
     const rewrites = own.flatMap((start) => restartRewrites(code, start));
@@ -76,16 +81,21 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
       checkNoReloadIsLost(code, member, own);
       checkNoTestExpectsRestart(project, member);
     }
+    if (wasPermanent(rewrites)) checkNoStopIsReset(code, stopsOf(code, member, addressing));
     checkKeysAreUnique(code, member);
     return rewrites;
   });
 
   const supervised = callsToSupervisors(code, starts);
   const listings = listingsOf(project, uses, starts, supervised);
+  checkChangesAreNotRepeated(code, sends, onItsNode, listings.local);
+  checkStopsAreNotDecidedLocally(code, registry, [
+    ...members.flatMap((member) => stopsOf(code, member, addressing)),
+    ...supervised.flatMap(({ file, e }) => (e.name === 'terminate_child' && callSiteOf(file, e)) || []),
+  ]);
   const clients: readonly CallSite[] = [
-    ...lookups,
+    ...addressing,
     ...[...uses.listings, ...supervised, ...starts].flatMap(({ file, e }) => callSiteOf(file, e) ?? []),
-    ...members.flatMap(({ server, name }) => sendsTo(code, server, name).map(({ call }) => call)),
   ];
   const callers = [...callPathsTo(clients, { ...projectCallers(code), limits: requestSearchLimits })].map(({ site }) => site);
   checkClocksAreNotCompared(code, inside, callers);

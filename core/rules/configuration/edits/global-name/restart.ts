@@ -29,6 +29,10 @@ export function restartRewrites(code: Code, start: Start): readonly Rewrite[] {
   });
 }
 
+/** Whether these rewrites of `restartRewrites` change a permanent child. The only other value that they replace is `:transient`. */
+export const wasPermanent = (rewrites: readonly Rewrite[]): boolean =>
+  rewrites.some(({ file, range }) => textOf(file, range) !== ':transient');
+
 /** Another `use` may override the `child_spec/1` that `use GenServer` defines. */
 function setRestartOfUse(file: FileFacts, { uses, inherited }: ModuleDef, start: Start): readonly Rewrite[] {
   const use = uses.find(({ module }) => /^(?:GenServer|Agent|GenStateMachine)$/.test(module));

@@ -4,7 +4,9 @@ import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, stepAt, 
 import { sendsTo } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../../analysis/values/data-flow';
+import { calledName, hasPart } from '../../../../elixir/ir';
 import type { NamedServer } from './members';
+import { callAt } from './obstacle';
 
 export const siteKeyOf = ({ function: fn, at }: CallSite): string => `${summaryKeyOf(fn)} ${at}`;
 
@@ -22,11 +24,35 @@ export const callsBefore = (code: Code, site: CallSite): readonly CallSite[] =>
     callSitesInFunction(site.function).filter((each) => each.at < site.at && stepAt(each).clause === stepAt(site).clause),
   );
 
+export function callsOfCallbacks(code: Code, module: string): readonly CallSite[] {
+  const callbacks = code.functionsOf(module).filter(({ behaviour }) => behaviour !== undefined);
+  return callsBelowSites(code, callbacks.flatMap(callSitesInFunction));
+}
+
+/** Whether the argument `index` holds `self()`. */
+export function hasOwnPid(code: Code, site: CallSite, index: number): boolean {
+  const argument = callAt(code, site)?.e.args[index];
+  return argument !== undefined && hasPart(argument, (e) => calledName(e) === 'Kernel.self');
+}
+
 /** An Agent runs the functions that its clients send. */
 export function callsOfServer(code: Code, { server, name }: NamedServer): readonly CallSite[] {
-  const own = code.functionsOf(server.module);
-  if (!server.isAgent) return callsBelowSites(code, own.filter(({ behaviour }) => behaviour !== undefined).flatMap(callSitesInFunction));
-  const clients = new Set([...own, ...sendsTo(code, server, name).map(({ call }) => call.function)]);
+  if (!server.isAgent) return callsOfCallbacks(code, server.module);
+  const clients = new Set([...code.functionsOf(server.module), ...sendsTo(code, server, name).map(({ call }) => call.function)]);
   const isSent = (site: CallSite): boolean => stepAt(site).under.some((runner) => runner.startsWith('Agent.'));
   return callsBelowSites(code, [...clients].flatMap(callSitesInFunction).filter(isSent));
+}
+
+/** Adds the calls of the servers that `inside` starts, or addresses by a local name. They run on the node of their caller. */
+export function withHelpers(code: Code, inside: readonly CallSite[]): readonly CallSite[] {
+  const callsOf = (module: string) => callsOfCallbacks(code, module);
+  const helpersAt = (site: CallSite): readonly string[] => {
+    const { calls, args } = stepAt(site);
+    const isStart = /Supervisor\.start_child$/.test(calls);
+    const helper =
+      isStart || /^(?:GenServer\.(?:start|start_link|call|cast)|Kernel\.send)$/.test(calls) ? args[isStart ? 1 : 0]?.constant : undefined;
+    return helper === undefined ? [] : [helper];
+  };
+  const helpers = reachedFrom(inside.flatMap(helpersAt), (module) => callsOf(module).flatMap(helpersAt));
+  return [...inside, ...[...helpers].flatMap(callsOf)];
 }
