@@ -1,7 +1,7 @@
 /** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
 
+import { tableOfSides } from '../lab/sides';
 import { groupBy } from '../text/collections';
-import { tableOfSides } from '../text/sides';
 import { escapeXml } from '../text/svg';
 import { countWithNoun, formatSeconds } from '../text/words';
 import type { NumberedStep } from './chart';

@@ -2,7 +2,7 @@
  * The data behind a drill's result page. The lab computes it, and the editor and the HTML file render it. Times are milliseconds since the
  * cluster started.
  */
-import type { MeasuredSide } from '../text/sides';
+import type { MeasuredSide } from '../lab/sides';
 
 /** The path is relative to the root of the Mix project, and the line counts from 1. */
 export interface Place {

@@ -1,7 +1,7 @@
 /** Writes the advice on how to fix a race. */
 
+import type { Evidence } from '../lab/race-evidence';
 import { lockModeOf } from '../rules/race/analysis/repos';
-import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd, lowercaseFirst } from '../text/words';
 import type { CandidateKind } from './candidate';
 import {

@@ -1,11 +1,12 @@
 /** Builds candidate edits from the evidence of a race's failures. This is the entry point of the folder. */
+
+import type { Evidence } from '../lab/race-evidence';
 import type { Refusal } from '../lint/gate/change';
 import { prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { reloadCaveat } from '../rules/race/edits/locking/reload';
 import { databaseErrorCaveat } from '../rules/race/edits/locking/transaction';
 import { distinctBy } from '../text/collections';
 import { overlaps } from '../text/positions';
-import type { Evidence } from '../text/race-evidence';
 import { lowercaseFirst } from '../text/words';
 import type { Candidate } from './candidate';
 import { conditionalUpdateDrafts } from './conditional-update';

@@ -5,12 +5,12 @@
 import { calledFunction, definitionOf } from '../analysis/values/data-flow';
 import { textOf } from '../elixir/facts';
 import { atomOrTagOf, keywordValue } from '../elixir/ir';
+import type { Evidence, ObservedStep } from '../lab/race-evidence';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { wrapArgumentInCall } from '../lint/edits/pipes';
 import { maySetFieldInMemory } from '../rules/race/analysis/row-history';
 import { ensurePrivateFunction, withoutLayout } from '../rules/race/edits/locking/scope';
 import { distinctBy } from '../text/collections';
-import type { Evidence, ObservedStep } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
 import { callSitesOfFunction } from './callers';
 import { allStaleReads, isRead, stepsAfter } from './conflicts';

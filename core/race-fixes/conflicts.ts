@@ -1,5 +1,5 @@
 /** Works out which rows two racing calls contend for, and which row lock would serialize them. Uses only the evidence, not the source. */
-import type { Evidence, ObservedCall, ObservedStep, WhereCondition } from '../text/race-evidence';
+import type { Evidence, ObservedCall, ObservedStep, WhereCondition } from '../lab/race-evidence';
 
 export const isWrite = ({ does }: ObservedStep): boolean => does === 'insert' || does === 'update' || does === 'delete';
 

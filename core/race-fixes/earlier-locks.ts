@@ -1,8 +1,8 @@
 /** Detects locks that earlier fixes have added. The evidence was recorded before those fixes, so only the source shows them. */
 import { callsIn, exprsIn } from '../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../elixir/ir';
+import type { ObservedStep } from '../lab/race-evidence';
 import { reloadFunctionOf } from '../rules/race/edits/locking/reload';
-import type { ObservedStep } from '../text/race-evidence';
 import { opensTransaction } from './observed-transactions';
 import { isPreload, type Trace, type TraceFrame, tableOfValue } from './rows';
 import { schemaNamed } from './scene';

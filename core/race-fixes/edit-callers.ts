@@ -2,9 +2,9 @@
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
 import type { Summary } from '../analysis/summaries/summary';
 import { type FileFacts, type FunctionDef, fullNameOf, functionsIn, textOf } from '../elixir/facts';
+import type { Caller } from '../lab/race-evidence';
 import type { ProjectFacts } from '../project/project';
 import { lineAt, lineStarts } from '../text/positions';
-import type { Caller } from '../text/race-evidence';
 import type { CandidateFile } from './candidate';
 
 const plainNamePattern = /^[A-Z][\w.]*\.(?!unquote)[\p{L}_][\p{L}\w]*[?!]?\/\d+$/u;

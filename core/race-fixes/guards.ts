@@ -6,6 +6,7 @@ import { dependenciesInFileOf, onlyCallOf, precedes } from '../analysis/values/d
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
+import type { ObservedStep } from '../lab/race-evidence';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import { argumentsOf, maySetFieldInMemory } from '../rules/race/analysis/row-history';
 import { transactionAround } from '../rules/race/edits/locking/effects';
@@ -14,7 +15,6 @@ import { definitionCalled } from '../rules/race/edits/locking/scope';
 import { distinctBy } from '../text/collections';
 import { isOneOf } from '../text/one-of';
 import { contains } from '../text/positions';
-import type { ObservedStep } from '../text/race-evidence';
 import { hasOnlyUpdatingCallers } from './callers';
 import { advisoryLockTarget, isByKey, isRead, isWrite, keyConditionsOf, parentTableOf, stepsAfter, writesTo } from './conflicts';
 import { earlierReloadsIn, listedFields, readsUnderLock } from './earlier-locks';

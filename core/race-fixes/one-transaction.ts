@@ -1,5 +1,5 @@
+import type { Evidence } from '../lab/race-evidence';
 import { wrapInTransaction } from '../rules/race/edits/locking/transaction';
-import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
 import { type Draft, toFileEdits } from './draft';
 import { transactionContextOf } from './observed-transactions';

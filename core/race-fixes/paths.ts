@@ -4,12 +4,12 @@ import type { Step } from '../analysis/summaries/summary';
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, calledModuleOf, descendants, type Expr } from '../elixir/ir';
+import type { ObservedCall, ObservedFrame, ObservedStep } from '../lab/race-evidence';
 import { libraryModuleOf } from '../libraries/functions';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import { reposOf } from '../rules/race/analysis/repos';
 import { type Definition, definitionCalled, definitionNamed, fileAt } from '../rules/race/edits/locking/scope';
 import { lineAt, lineStarts } from '../text/positions';
-import type { ObservedCall, ObservedFrame, ObservedStep } from '../text/race-evidence';
 import type { RaceProject } from './scene';
 
 /** One function on the call path to a step, and the call in it that leads to the next. */

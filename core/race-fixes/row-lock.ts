@@ -6,6 +6,7 @@ import { conditionsOf } from '../analysis/values/control-dependence';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorPairsOf, type FileFacts, groupBy, parentOf, textOf } from '../elixir/facts';
 import { calledName, type Expr, hasPart } from '../elixir/ir';
+import type { Evidence, ObservedStep } from '../lab/race-evidence';
 import { insertAt } from '../lint/edits/basic';
 import { indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -18,7 +19,6 @@ import { aliasedModuleName } from '../rules/race/edits/locking/scope';
 import { statementsAround, type TransactionContext, wrapInTransaction } from '../rules/race/edits/locking/transaction';
 import { isOneOf } from '../text/one-of';
 import { contains, type TextEdit } from '../text/positions';
-import type { Evidence, ObservedStep } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
 import {
   advisoryLockTarget,

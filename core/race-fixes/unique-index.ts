@@ -19,6 +19,7 @@ import {
   stringValue,
 } from '../elixir/ir';
 import { withBlankProse } from '../elixir/tokens';
+import type { Evidence } from '../lab/race-evidence';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -28,7 +29,6 @@ import { aliasedModuleName, definitionCalled, fileAt } from '../rules/race/edits
 import { atomListCode, upsertOptions } from '../rules/race/edits/upsert';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
-import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
 import { callSitesOfFunction } from './callers';
 import { type DuplicateInsert, duplicateInsertsOf, keyConditionsOf } from './conflicts';

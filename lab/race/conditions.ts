@@ -1,5 +1,5 @@
 /** Parses SQL queries that Ecto generates, for their `WHERE` conditions and whether they expect several rows. */
-import type { WhereCondition } from '../../core/text/race-evidence';
+import type { WhereCondition } from '../../core/lab/race-evidence';
 
 const sqlTokenPattern = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
 const clauseAfterWherePattern = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;

@@ -1,6 +1,6 @@
 /** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
 
-import { nothingJudgedMessage } from '../../core/text/race-reasons';
+import { nothingJudgedMessage } from '../../core/lab/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import type { Coverage, ScenarioResult, WriteCoverage } from './result';
 import type { ApplicationCode, Plan, WriteGroup } from './scenario';

@@ -3,7 +3,7 @@
  * replay confirms.
  */
 
-import { exceptionRemark } from '../../core/text/race-reasons';
+import { exceptionRemark } from '../../core/lab/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { effectKindOf, effectNoun } from '../history/effects';
 import type { NodeCount, Run, Side } from '../history/race';

@@ -1,5 +1,5 @@
 /** Summarizes a failing run as the `Evidence` from which `--fix` derives edits. Row values are not included. */
-import type { Evidence, ObservedCall, ObservedStep, ObservedTable } from '../../core/text/race-evidence';
+import type { Evidence, ObservedCall, ObservedStep, ObservedTable } from '../../core/lab/race-evidence';
 import type { Row, Table } from '../database/database';
 import type { History, Run, Side, Step } from '../history/race';
 import { classOf, isError } from '../history/result';

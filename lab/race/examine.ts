@@ -1,6 +1,6 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
 
-import { exceptionRemark } from '../../core/text/race-reasons';
+import { exceptionRemark } from '../../core/lab/race-reasons';
 import type { NodeCount, Run, Step, Term } from '../history/race';
 import { classOf, isError } from '../history/result';
 import { earlyReadOf } from '../oracles/race/early-read';

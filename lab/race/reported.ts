@@ -1,6 +1,7 @@
 /** Types for a race failure, as passed to the reports and the editor. */
+
+import type { Evidence } from '../../core/lab/race-evidence';
 import type { Severity } from '../../core/lint/rule';
-import type { Evidence } from '../../core/text/race-evidence';
 import type { Place } from '../history/place';
 import type { NodeCount, Run, Side } from '../history/race';
 import type { FailureKind } from './scenario';

@@ -1,9 +1,9 @@
 /** Builds a small Ecto project and fake lab evidence of a race in it, to test fix candidates without running nodes. */
 import assert from 'node:assert/strict';
+import type { ObservedCall, ObservedStep, ObservedTable } from '../../core/lab/race-evidence';
 import type { Candidate } from '../../core/race-fixes/candidate';
 import { candidatesOf } from '../../core/race-fixes/candidates';
 import { dedent } from '../../core/text/positions';
-import type { ObservedCall, ObservedStep, ObservedTable } from '../../core/text/race-evidence';
 import { conditionsOf } from '../../lab/race/conditions';
 import { refusalText, suggestionContextOf } from './suggestions';
 

@@ -1,6 +1,7 @@
 /** Formats the JSON of `netsplit drill` as the answer of the MCP tool `drill`. */
+
+import { readsText } from '../../../core/lab/sides';
 import type { Measurement } from '../../../core/picture/types';
-import { readsText } from '../../../core/text/sides';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';

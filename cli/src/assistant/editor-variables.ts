@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import * as z from 'zod/v4';
-import { mcpShellName, mcpVariablesName, type ShellReply, type Variables, verifyVariables } from '../../../core/text/lab-variables';
+import { mcpShellName, mcpVariablesName, type ShellReply, type Variables, verifyVariables } from '../../../core/lab/variables';
 import { Failure } from '../failure';
 import type { LabTool, ToolRequest } from './arguments';
 import { filesBelow } from './project-files';

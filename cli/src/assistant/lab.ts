@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { mcpVariablesName, withOwnNodeOptions } from '../../../core/text/lab-variables';
+import { mcpVariablesName, withOwnNodeOptions } from '../../../core/lab/variables';
 import { Failure } from '../failure';
 import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
 import { editorVariables, shellEnvironment } from './editor-variables';

@@ -1,6 +1,6 @@
 /** Formats the JSON of `netsplit race` as the answer of the MCP tool `race`. */
 
-import { callName, idleRetryLabel } from '../../../core/text/race-calls';
+import { callName, idleRetryLabel } from '../../../core/lab/race-calls';
 import type { Place } from '../../../lab/history/place';
 import type { RejectedEdit } from '../../../lab/race/proof/edit';
 import type { RaceFailure, ScenarioResult, ShownStep } from '../../../lab/race/result';

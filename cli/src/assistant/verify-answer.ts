@@ -1,6 +1,6 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
 
-import { describeFailureRate } from '../../../core/text/failure-rate';
+import { describeFailureRate } from '../../../core/lab/failure-rate';
 import type { Place } from '../../../lab/history/place';
 import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
 import { namesHostFlags } from '../lab/blocked-hosts';

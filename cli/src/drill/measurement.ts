@@ -1,5 +1,5 @@
 /** The opening of the report of a drill with `put` and `get`. */
-import { tableOfSides } from '../../../core/text/sides';
+import { tableOfSides } from '../../../core/lab/sides';
 import type { DrillResult } from '../../../lab/drill/result';
 import { type Colours, oneLine } from '../terminal/text';
 

@@ -1,5 +1,5 @@
 /** Runs a command with a `Host` built from this process, and sets the exit status from its result. */
-import { projectNodeOptionsName } from '../../../core/text/lab-variables';
+import { projectNodeOptionsName } from '../../../core/lab/variables';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../terminal/host';
 import { openStatusLine } from '../terminal/status-line';

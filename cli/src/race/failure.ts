@@ -1,5 +1,5 @@
 /** Renders one failure of `netsplit race` as text or JSON. */
-import { callName, idleRetryLabel } from '../../../core/text/race-calls';
+import { callName, idleRetryLabel } from '../../../core/lab/race-calls';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';

@@ -1,6 +1,6 @@
 /** Turns a run of `netsplit race` into findings, and into the problems that made it inconclusive. */
-import { callName } from '../../../core/text/race-calls';
-import { nothingJudgedMessage } from '../../../core/text/race-reasons';
+import { callName } from '../../../core/lab/race-calls';
+import { nothingJudgedMessage } from '../../../core/lab/race-reasons';
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Problem } from '../lab/command';

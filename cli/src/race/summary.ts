@@ -1,6 +1,6 @@
 /** The short summary of `netsplit race`. The long one is in `text.ts`. */
 import { groupBy } from '../../../core/elixir/facts';
-import { sharedReasons, withoutCallName } from '../../../core/text/race-reasons';
+import { sharedReasons, withoutCallName } from '../../../core/lab/race-reasons';
 import { capitalize, countWithNoun, truncateLine } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { LeftOutReason } from '../../../lab/race/scenario';

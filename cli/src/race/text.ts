@@ -1,7 +1,7 @@
 /** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
 
+import { firstLineOf, sharedReasons } from '../../../core/lab/race-reasons';
 import { countsOf } from '../../../core/text/collections';
-import { firstLineOf, sharedReasons } from '../../../core/text/race-reasons';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';

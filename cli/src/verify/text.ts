@@ -1,5 +1,5 @@
 /** The summary of `netsplit verify`: a row for each check, what failed at the old commit, the reasons, the verdict, and what to do next. */
-import { describeFailureRate } from '../../../core/text/failure-rate';
+import { describeFailureRate } from '../../../core/lab/failure-rate';
 import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { blockedHostAdvice, namesHostFlags } from '../lab/blocked-hosts';

@@ -1,6 +1,6 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
-import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
+import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/lab/variables';
 import { allowRunSetting, mayAssistantsRun } from './run-consent';
 
 const followedSettings = [

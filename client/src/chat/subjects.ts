@@ -1,8 +1,8 @@
 /** Converts a diagnostic, a suspicion, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
 import type { Diagnostic, Uri } from 'vscode';
+import { callName } from '../../../core/lab/race-calls';
 import { errorsFirst } from '../../../core/picture/page';
 import type { Place } from '../../../core/picture/types';
-import { callName } from '../../../core/text/race-calls';
 import type { ShownDrill } from '../../webview/drill/messages';
 import type { ShownRace, Step } from '../../webview/race/messages';
 import type { Suspicion } from '../suspicions/input';

@@ -1,6 +1,6 @@
 /** What the nodes of the local cluster report, and the extension's part in a cut: see `client/local-cluster/cut.exs`. */
 import { EventEmitter, once } from 'node:events';
-import type { Variables } from '../../../core/text/lab-variables';
+import type { Variables } from '../../../core/lab/variables';
 import { joinWithAnd } from '../../../core/text/words';
 import type { HealReport, Owner } from './owner.node';
 

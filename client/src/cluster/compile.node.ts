@@ -1,7 +1,7 @@
 /** Compiles a project in the user's shell, where direnv, mise and Nix have set their variables. */
 import path from 'node:path';
 import { CancellationError, type CancellationToken, env, type Uri, window, workspace } from 'vscode';
-import type { Variables } from '../../../core/text/lab-variables';
+import type { Variables } from '../../../core/lab/variables';
 import { consequence, isShellSupported, runInShell, type ShellJob, withoutShell } from './shell.node';
 import { firstOf } from './terminals';
 

@@ -12,7 +12,7 @@ import {
   window,
   workspace,
 } from 'vscode';
-import type { Variables } from '../../../core/text/lab-variables';
+import type { Variables } from '../../../core/lab/variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { chooseAmong, labelOf, mixFileIn, workspaceProjects } from '../workspace/projects';
 import { Cluster, names, nodeOf } from './cluster.node';

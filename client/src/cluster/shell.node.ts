@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationError, type CancellationToken, env, type Terminal, Uri, window, workspace } from 'vscode';
-import type { Variables } from '../../../core/text/lab-variables';
+import type { Variables } from '../../../core/lab/variables';
 import { knownShell } from './default-shell';
 import { openPipe } from './pipe.node';
 import { askUntil } from './question';

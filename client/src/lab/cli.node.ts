@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';
-import { withOwnNodeOptions } from '../../../core/text/lab-variables';
+import { withOwnNodeOptions } from '../../../core/lab/variables';
 import { withEditorWording } from '../../webview/wording';
 import { refsIn } from '../drill/refs.node';
 import { parseExploreList } from '../drill/survey';

@@ -3,8 +3,8 @@
  * docs/lab/json.md.
  */
 import type { CancellationToken, Uri } from 'vscode';
+import type { Variables } from '../../../core/lab/variables';
 import type { Place } from '../../../core/picture/types';
-import type { Variables } from '../../../core/text/lab-variables';
 import type { ExploreList } from '../drill/survey';
 import type { ToolName } from './tools';
 

@@ -9,7 +9,7 @@ import {
   window,
   workspace,
 } from 'vscode';
-import { variablesOf, verifyVariables } from '../../../core/text/lab-variables';
+import { variablesOf, verifyVariables } from '../../../core/lab/variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { verifyArguments } from '../verify/settings';
 import type { Invocation, LabCli } from './cli';

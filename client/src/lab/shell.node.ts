@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { CancellationError, type CancellationToken, CancellationTokenSource, type ExtensionContext, Uri } from 'vscode';
-import type { ShellReply, Variables } from '../../../core/text/lab-variables';
+import type { ShellReply, Variables } from '../../../core/lab/variables';
 import { isShellSupported, runInShell, scriptsOf } from '../cluster/shell.node';
 
 export interface LabShell {

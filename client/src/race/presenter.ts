@@ -1,7 +1,7 @@
 /** Presents the results of `netsplit race` as text and in the race panel. See docs/lab/race.md. */
 import type { ExtensionContext } from 'vscode';
+import { callName } from '../../../core/lab/race-calls';
 import type { Place } from '../../../core/picture/types';
-import { callName } from '../../../core/text/race-calls';
 import { countWithNoun } from '../../../core/text/words';
 import { type Failure, isShownRace, pageStateVersion, type ShownRace } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';

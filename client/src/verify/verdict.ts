@@ -1,7 +1,7 @@
 /** Converts the report of `netsplit verify` into the data for the result page. See docs/lab/verify.md. */
 
+import { describeFailureRate } from '../../../core/lab/failure-rate';
 import type { Place } from '../../../core/picture/types';
-import { describeFailureRate } from '../../../core/text/failure-rate';
 import type { Verification } from '../../webview/messages';
 import { rewordForEditor } from '../../webview/wording';
 import type { Report } from '../lab/cli';

@@ -3,8 +3,8 @@
  * text, never as HTML.
  */
 import { html, nothing, type TemplateResult } from 'lit';
+import { callName, idleRetryLabel } from '../../../core/lab/race-calls';
 import type { Place } from '../../../core/picture/types';
-import { callName, idleRetryLabel } from '../../../core/text/race-calls';
 import { capitalize } from '../../../core/text/words';
 import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, title, toneIcon, verifyButton } from '../parts';
 import { bullets, prose } from '../prose';

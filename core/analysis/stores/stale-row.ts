@@ -2,8 +2,8 @@
 
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionsIn, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
+import type { ObservedFrame } from '../../lab/race-evidence';
 import { lineStarts, positionAt } from '../../text/positions';
-import type { ObservedFrame } from '../../text/race-evidence';
 import { calleesOf, callSiteOf, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';

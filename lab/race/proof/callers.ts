@@ -1,5 +1,5 @@
 /** Observes which callers of the edited functions run while an edit is checked. */
-import type { Caller } from '../../../core/text/race-evidence';
+import type { Caller } from '../../../core/lab/race-evidence';
 import { countWithNoun } from '../../../core/text/words';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';

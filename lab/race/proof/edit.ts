@@ -1,6 +1,6 @@
 /** Types for candidate edits and for the results of trying them. */
 
-import type { Caller } from '../../../core/text/race-evidence';
+import type { Caller } from '../../../core/lab/race-evidence';
 import type { Place } from '../../history/place';
 
 export interface EditedFile {

@@ -1,5 +1,5 @@
 /** Checks a candidate edit for a race or crash finding by rerunning scenarios on the edited code. */
-import type { ObservedCall, ObservedStep } from '../../../core/text/race-evidence';
+import type { ObservedCall, ObservedStep } from '../../../core/lab/race-evidence';
 import { countWithNoun } from '../../../core/text/words';
 import type { History } from '../../history/race';
 import { OutOfTime } from '../../stop';

@@ -57,6 +57,7 @@ const importBoundaries: readonly ImportBoundary[] = [
     allows: layers('core', [
       'incremental',
       'text',
+      'lab',
       'picture',
       'libraries',
       'elixir',
@@ -153,10 +154,10 @@ const importBoundaries: readonly ImportBoundary[] = [
     ],
   },
   {
-    name: 'the lab imports from core only text, libraries, the picture and rule types',
+    name: 'the lab imports from core only text, libraries, what it shares, the picture and rule types',
     files: /^lab\//,
     allows: ({ from, isType }) =>
-      /^(?:lab\/|host\/paths$|node:|netsplit:agent$|core\/(?:text|libraries|picture)\/)/.test(from) ||
+      /^(?:lab\/|host\/paths$|node:|netsplit:agent$|core\/(?:text|lab|libraries|picture)\/)/.test(from) ||
       (from === 'core/lint/rule' && isType),
     refuses: [
       ['lab/race/race', 'core/lint/linter'],
@@ -184,7 +185,8 @@ const importBoundaries: readonly ImportBoundary[] = [
   {
     name: 'histories and oracles import no host API and no code that runs nodes',
     files: /^lab\/(?:history|oracles)\//,
-    allows: ({ from }, file) => /^(?:lab\/history|core\/text)\//.test(from) || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
+    allows: ({ from }, file) =>
+      /^(?:lab\/history|core\/(?:text|lab))\//.test(from) || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
     refuses: [
       ['lab/oracles/race/outcome', 'node:crypto'],
       ['lab/oracles/drill/names', 'lab/error'],

@@ -1,5 +1,5 @@
 /** Measures what each side of a cut did with reads and writes. */
-import type { MeasuredSide } from '../../../../core/text/sides';
+import type { MeasuredSide } from '../../../../core/lab/sides';
 import type { Label, ScenarioName, Timeline } from '../../../history/drill';
 import { isBriefCut, type Partition } from '../partitions';
 import { type StoreCall, storeCallsOf } from './calls';

@@ -8,7 +8,7 @@ import { settingsOf } from '../../../../client/src/lab/settings';
 import { verifyArguments } from '../../../../client/src/verify/settings';
 import { haveAllFilesPassed, type VerifyReport, verificationOf } from '../../../../client/src/verify/verdict';
 import { flagEquivalents, type MessageSource, rewordForEditor } from '../../../../client/webview/wording';
-import { verifyVariables } from '../../../../core/text/lab-variables';
+import { verifyVariables } from '../../../../core/lab/variables';
 import { judge } from '../../../../lab/drill/judge/judge';
 import { pictureOf } from '../../../../lab/drill/picture/picture';
 import { failureCases } from '../../../support/drill-headlines';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { historyText } from '../../../../../../cli/src/drill/files';
-import { tableOfSides } from '../../../../../../core/text/sides';
+import { tableOfSides } from '../../../../../../core/lab/sides';
 import { usesKey } from '../../../../../../lab/drill/calls/store-clients';
 import { judge } from '../../../../../../lab/drill/judge/judge';
 import { parseHistoryFile } from '../../../../../../lab/drill/saved/history-file';

@@ -1,5 +1,5 @@
 /** The table of what each side of a cut did, for the terminal and the pages. */
-import { truncateLine } from './words';
+import { truncateLine } from '../text/words';
 
 /** What one side of a cut did, in the terms of the wizard. A side with half of the nodes is a minority. */
 export interface MeasuredSide {

@@ -1,7 +1,7 @@
 /** Words and counts the reasons why race scenarios have no verdict. */
 
-import { groupBy } from './collections';
-import { joinWithAnd } from './words';
+import { groupBy } from '../text/collections';
+import { joinWithAnd } from '../text/words';
 
 interface Undecided {
   readonly reason?: string;
