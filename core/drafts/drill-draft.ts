@@ -62,11 +62,11 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   if (module && !isAlias(module.name)) return undefined;
   const draft = drafters[rule.id]?.({ file, range, code, module, subject: module?.name ?? 'the application' });
   if (!draft) return undefined;
-  const { title, lines, helpers, version } = draft;
+  const { title, lines, helpers } = draft;
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
     text: [
-      ...fileHeaderLines(rule.id, 'drill', lines, version),
+      ...fileHeaderLines(rule.id, 'drill', lines),
       `drill "${title}" do`,
       ...lines.map((line) => line && `  ${line}`),
       'end',
@@ -189,7 +189,6 @@ function draftLibraryQuorumDrill({ subject }: FindingSite, nodes: number): Draft
 function draftStaleReadDrill({ subject }: FindingSite): Draft {
   return {
     title: `${subject} has no stale read in a cut`,
-    version: 5,
     lines: [
       scenariosLine([':cut']),
       `put ${todo('store the integer i under key')}`,

@@ -1,5 +1,5 @@
 /** Helpers for generating race and drill files from a finding. */
-import { elixirString } from '../text/elixir';
+import { drillVersionLine, elixirString } from '../text/elixir';
 
 /** The name of a drill and its body. */
 export interface Draft {
@@ -7,8 +7,6 @@ export interface Draft {
   readonly lines: readonly string[];
   /** The lines of the functions that follow the drill. */
   readonly helpers?: readonly string[];
-  /** The file format that the lines need, if not the first. */
-  readonly version?: number;
 }
 
 /** A placeholder that fails loudly. The editor selects the first one. */
@@ -20,17 +18,12 @@ export const hasTodo = (text: string): boolean => text.includes('raise("TODO');
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
 /** Returns the file's opening comment and its `version` line. */
-export function fileHeaderLines(
-  rule: string,
-  command: 'race' | 'drill',
-  lines: readonly string[],
-  version = command === 'race' ? 2 : 1,
-): readonly string[] {
+export function fileHeaderLines(rule: string, command: 'race' | 'drill', lines: readonly string[]): readonly string[] {
   const next = lines.some(hasTodo) ? 'Replace each TODO, then run it' : 'Run it';
   return [
     `# Reproduces a finding of ${rule}.`,
     `# ${next} from the Testing view or with \`netsplit ${command}\`.`,
-    `version ${version}`,
+    command === 'race' ? 'version 2' : drillVersionLine,
     '',
   ];
 }

@@ -75,7 +75,6 @@ const startLines = ({ module }: Server, start: string): readonly string[] => [
 function draftOf({ module, isAgent }: Server, title: string, steps: readonly string[]): Draft {
   return {
     title,
-    version: 6,
     lines: ['nodes 2', '', '# A `raise` makes the drill inconclusive.', 'steps do', ...steps.map((line) => line && `  ${line}`), 'end'],
     helpers: [
       'defp running, do: on([:a, :b], processes()) |> Enum.concat() |> Enum.sort()',

@@ -13,3 +13,6 @@ export function fileStemOf(name: string): string {
   const words = name.replace(/([a-z\d])([A-Z])/g, '$1_$2').toLowerCase();
   return (words.match(/[a-z\d]+/g) ?? []).join('_').slice(0, 80);
 }
+
+/** The first statement of every drill file that Netsplit writes. */
+export const drillVersionLine = 'version 6';

@@ -359,10 +359,7 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /**
-   * Version 2 added calls, `deploy` and `database-cut`, 3 `remove` calls, 4 `steps`, 5 `silentLinks`, `put` and `get`, 6 `kill-all`,
-   * `isLate` and `isMissing`.
-   */
+  /** Each version only adds events and optional fields to the one before, so all are read alike. */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6;
   readonly drills: readonly DrillHistory[];
 }

@@ -266,10 +266,6 @@ test('--save writes `eventually` invariants and `console_name`', () => {
   );
 });
 
-test('--save gives a drill with kill-all the version that added it', () => {
-  assert.match(drillFileOf({ scenarios: ['kill-all'] }).text, /^version 6\n.*scenarios \[:kill_all\]/s);
-});
-
 test('--save writes the options and expressions verbatim', () => {
   const leader = 'Shop.Election.role() == "#{:leader}"';
   const { name, text } = drillFileOf({
@@ -281,7 +277,7 @@ test('--save writes the options and expressions verbatim', () => {
   assert.equal(name, 'shop_election_role.drill.exs');
   assert.equal(
     text,
-    `version 1
+    `version 6
 
 drill "Shop.Election.role holds on at most one node" do
   nodes 5

@@ -60,7 +60,7 @@ describe('consistency', { concurrency: 4 }, () => {
     assert.match(rendered.stdout, /majority \(\w, \w\) .* accepted\n +minority \(\w\) +stale +fail\n/);
     assert.match(
       readFileSync(`${cwd}/test/netsplit/prices_get.drill.exs`, 'utf8'),
-      /^version 5\n.*put Prices\.put\(key, i\)\s+get Prices\.get\(key\)\s+consistency :linearizable\n/s,
+      /^version 6\n.*put Prices\.put\(key, i\)\s+get Prices\.get\(key\)\s+consistency :linearizable\n/s,
     );
   });
 

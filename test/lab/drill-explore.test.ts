@@ -77,7 +77,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
 
     assert.match(
       readFileSync(path.join(root, 'test/netsplit/explored.drill.exs'), 'utf8'),
-      /^version 2\n.*\n {2}change Auction\.bid\("K#\{key\}", i\)\n/s,
+      /^version 6\n.*\n {2}change Auction\.bid\("K#\{key\}", i\)\n/s,
     );
     const saved = await drill(root);
     assert.deepEqual([saved.found, callsOf(saved.result), saved.result.explored], [first.found, callsOf(first.result), undefined]);

@@ -52,13 +52,13 @@ test('`steps` scripts run every kind of fault, report failures at their line, an
   assert.match(idle.scenarios[0].reason, /`Votes\.leader\(\) == node\(\)` runs on no node/);
 
   const history = readFileSync(path.join(root, 'h.json'), 'utf8');
-  assert.equal(JSON.parse(history).version, 4);
+  assert.equal(JSON.parse(history).version, 6);
   assert.doesNotMatch(history + stdout, /hunter2xyzzy/);
   const rendered = await netsplit(root, ['drill', '--render', 'h.json', '--format', 'json']);
   assert.deepEqual([rendered.status, JSON.parse(rendered.stdout).drills], [status, drills]);
 });
 
-test('version 5 silences one link, fills links and empties a disk', async () => {
+test('a script silences one link, fills links and empties a disk', async () => {
   const { stdout, stderr } = await netsplit(root, ['drill', 'links.drill.exs', '--offline', '--format', 'json', '--history', 'links.json']);
   const { drills } = JSON.parse(stdout);
   const [faults, majorities] = drills;
@@ -66,7 +66,6 @@ test('version 5 silences one link, fills links and empties a disk', async () => 
   assert.match(majorities.failures[0].message, /while a peer is silent: "leader" is true on nodes a and b/);
   assert.equal(majorities.failures[0].steps.at(-1).text, 'the link between a and b goes silent');
 
-  assert.equal(JSON.parse(readFileSync(path.join(root, 'links.json'), 'utf8')).version, 5);
   const outputs = ['--format', 'json', '--html', 'links.html', '--output-file', 'pretty:links.txt'];
   const rendered = await netsplit(root, ['drill', '--render', 'links.json', ...outputs]);
   assert.match(readFileSync(path.join(root, 'links.txt'), 'utf8'), /^ {2}line \d+, on a: .+ returned /m);

@@ -30,21 +30,8 @@ export function writeFileForFlag(parsed: ParsedArguments, flag: 'history' | 'htm
   }
 }
 
-/** Returns the oldest format version that can represent the drills, so that older releases can read the file where possible. */
-function historyFormatVersion(drills: readonly DrillHistory[]): HistoryFile['version'] {
-  if (drills.some(({ drill }) => drill.scenarios.includes('kill-all'))) return 6;
-  const timelines = drills.flatMap(({ clusters }) => clusters);
-  if (timelines.some(({ events }) => events.some((event) => 'isLate' in event || 'isMissing' in event))) return 6;
-  if (drills.some(({ drill }) => drill.consistency)) return 5;
-  if (timelines.some(({ events }) => events.some((event) => event.type === 'links' && event.silentLinks))) return 5;
-  if (drills.some(({ drill }) => drill.script)) return 4;
-  if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
-  return drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut')) ? 2 : 1;
-}
-
 export function historyText(drills: readonly DrillHistory[]): string {
-  const version = historyFormatVersion(drills);
-  return `${JSON.stringify({ format: 'netsplit-drill-history', version, drills } satisfies HistoryFile)}\n`;
+  return `${JSON.stringify({ format: 'netsplit-drill-history', version: 6, drills } satisfies HistoryFile)}\n`;
 }
 
 export function readHistory(file: string, cwd: string, lab: typeof Lab): readonly DrillHistory[] {

@@ -3,13 +3,14 @@
 import { readersOf, writerOf } from '../../analysis/replication/contents';
 import type { Copy } from '../../analysis/replication/copies';
 import type { Code } from '../../analysis/summaries/project-code';
+import { drillVersionLine } from '../../text/elixir';
 
 const drill = (write: string, observe: string): string => `netsplit drill --write '${write}' --observe '${observe}' --scenario cut`;
 
 /** Returns the same drill as a file, for an editor, which has no command line. Returns undefined for any other command. */
 export function drillAsFile(command: string): string | undefined {
   const [, write, observe] = /^netsplit drill --write '(.+)' --observe '(.+)' --scenario cut$/.exec(command) ?? [];
-  return write && `version 1\n\ndrill "no write is lost" do\n  scenarios [:cut]\n  write ${write}\n  observe(${observe})\nend`;
+  return write && `${drillVersionLine}\n\ndrill "no write is lost" do\n  scenarios [:cut]\n  write ${write}\n  observe(${observe})\nend`;
 }
 
 /** The capitals stand for code that only the user can supply. */

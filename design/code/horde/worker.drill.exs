@@ -1,4 +1,4 @@
-version(1)
+version(6)
 
 alias MyApp.Thing
 

@@ -1,4 +1,4 @@
-version(5)
+version(6)
 
 alias MyApp.Repo
 alias MyApp.Thing

@@ -1,6 +1,6 @@
 /** Converts a drill given on the command line into a `.drill.exs` file. */
 
-import { elixirString, fileStemOf } from '../../../core/text/elixir';
+import { drillVersionLine, elixirString, fileStemOf } from '../../../core/text/elixir';
 import { formatClauseLines } from '../../source';
 import type { DrillSpec } from '../spec';
 
@@ -46,17 +46,8 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
   const body = lines.map((line) => `${line}\n`).join('');
   return {
     name: `${fileStemOf(subject) || 'cluster'}.drill.exs`,
-    text: `version ${minFormatVersion(spec)}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
+    text: `${drillVersionLine}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
   };
-}
-
-/** Returns the lowest file format version that supports the drill, so that older Netsplit releases can read the file. */
-function minFormatVersion({ nodeNames, calls = [], from, scenarios, put }: DrillSpec): number {
-  if (scenarios?.includes('kill-all')) return 6;
-  if (put) return 5;
-  if (nodeNames) return 4;
-  if (calls.some(({ role }) => role === 'remove')) return 3;
-  return from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
 }
 
 /** Derives the file name's subject and the title from the drill's main check and the first function that it calls. */

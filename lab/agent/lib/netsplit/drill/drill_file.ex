@@ -1,5 +1,5 @@
 defmodule Netsplit.Drill.DrillFile do
-  @moduledoc "Reads a `.drill.exs` file, format version 1 to 6, without running any of it."
+  @moduledoc "Reads a `.drill.exs` file without running any of it. Versions 1 to 6 are one language."
 
   import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
@@ -65,24 +65,9 @@ defmodule Netsplit.Drill.DrillFile do
         ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require`, `def` or `defmodule`)
       )
 
-  defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
-       when version < 4 and key in [:steps, :node_names, :accept_unavailable],
-       do: invalid(form, "`#{key}` needs `version 4` at the top of the file")
-
-  defp add_statement(drill, {:nodes, meta, [names]}, drill_form, %{version: version} = limits)
-       when version >= 4 and (is_list(names) or elem(names, 0) == :sigil_w),
+  defp add_statement(drill, {:nodes, meta, [names]}, drill_form, limits)
+       when is_list(names) or elem(names, 0) == :sigil_w,
        do: add_statement(drill, {:node_names, meta, [names]}, drill_form, limits)
-
-  defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
-       when version < 5 and key in @store_keys,
-       do: invalid(form, "`#{key}` needs `version 5` at the top of the file")
-
-  defp add_statement(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
-    do: invalid(form, "`remove` needs `version 3` at the top of the file")
-
-  defp add_statement(_drill, {key, _, _} = form, _, %{version: 1})
-       when key in [:from, :keys | @call_roles],
-       do: invalid(form, "`#{key}` needs `version 2` at the top of the file")
 
   defp add_statement(drill, {role, _, arguments} = form, _, limits) when role in @call_roles do
     {code, options} =

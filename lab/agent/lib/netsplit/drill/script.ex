@@ -14,7 +14,6 @@ defmodule Netsplit.Drill.Script do
   @type site :: %{line: pos_integer, text: String.t()}
 
   @deadline_key {__MODULE__, :deadline}
-  @version_key {__MODULE__, :version}
   @query_steps [:nodes, :running_nodes, :node_name]
   @poll_ms 100
   # The minimum timeout of an `on` inside `wait_until`, unless the `on` sets its own. Longer than
@@ -32,10 +31,6 @@ defmodule Netsplit.Drill.Script do
       {:error, why} -> %{outcome: :invalid, text: "the script exited: #{why}"}
     end
   end
-
-  @doc "Sets the version of the drill file, which decides what options the steps have."
-  @spec put_version(pos_integer) :: :ok
-  def put_version(version), do: :persistent_term.put(@version_key, version)
 
   @spec reply(%{to: String.t(), reply: map}) :: nil
   def reply(%{to: caller, reply: reply}) do
@@ -231,8 +226,7 @@ defmodule Netsplit.Drill.Script do
   end
 
   defp parse_options(step, options, site) do
-    # A node has no version. It refuses the step itself, whatever the options.
-    case Options.read(step, options, :persistent_term.get(@version_key, 5)) do
+    case Options.read(step, options) do
       {:ok, fields} -> fields
       {:error, text} -> abort_invalid_step(text, site)
     end

@@ -12,6 +12,7 @@ defmodule Netsplit.Drill.ScriptChecksTest do
     def role, do: if(me() == "a", do: :leader, else: :follower)
     def leader?, do: role() == :leader
     def sold, do: 0
+    def restart(_game, round), do: round
     def peers, do: [:"a@host", :"b@host"] -- [:"\#{me()}@host"]
     def size(:cluster), do: Club.Members.count()
     def size(list), do: length(list)
@@ -309,14 +310,21 @@ defmodule Netsplit.Drill.ScriptChecksTest do
     end
   end
 
-  test "a step that is unknown, or newer than the file, is refused with its line" do
-    for {step, message} <- [
-          {"cut_link :a, :b", "`cut_link` needs `version 5`"},
-          {"explode :a", "explode/1 is neither a step nor a function of this file"}
-        ] do
-      assert_raise RuntimeError, ~r/^d\.drill\.exs:6: .*#{message}/, fn ->
-        run("heal()\n#{step}")
-      end
+  test "an unknown step is refused with its line" do
+    assert_raise RuntimeError, ~r/^d\.drill\.exs:6: .*explode\/1 is neither a step nor a/, fn ->
+      run("heal()\nexplode :a")
+    end
+  end
+
+  test "a file of version 4 has every step, unless it may import one of the same name" do
+    assert %{outcome: :invalid, text: text} = run("restart(:a, disk: :full)")
+    assert text =~ "`disk: :empty`"
+
+    assert run("assert restart(:x, 1) == 1", "import Club") == %{outcome: :finished}
+    assert run("import Club; assert restart(:x, 1) == 1") == %{outcome: :finished}
+
+    assert_raise RuntimeError, ~r/cut_link\/2 needs `version 6`/, fn ->
+      run("cut_link :a, :b", "import Club")
     end
   end
 

@@ -41,8 +41,7 @@ test('each generated drill file parses, has a check and a "Not promised" note, a
     const facts = extract(path, text);
     const { drills, isBroken } = drillsIn(facts);
     assert.ok(!isBroken && drills.length > 0, name);
-    assert.match(text, /^version\([156]\)\n[\s\S]*^# Not promised: [\s\S]*^ {2}(?:observe|at_most_one|eventually|steps)\b/m, name);
-    assert.equal(text.startsWith('version(6)'), text.includes(':kill_all'), name);
+    assert.match(text, /^version\(6\)\n[\s\S]*^# Not promised: [\s\S]*^ {2}(?:observe|at_most_one|eventually|steps)\b/m, name);
     for (const [, list = ''] of text.matchAll(/scenarios\(\[(.*)\]\)/g))
       for (const scenario of list.split(', ')) assert.ok(scenario.slice(1).replaceAll('_', '-') in scenarios, `${name}: ${scenario}`);
 

@@ -8,7 +8,7 @@ defmodule Netsplit.Drill.Script.Macros do
 
   @steps [nodes: 0, running_nodes: 0, node_name: 1, heal: 0, shift_clock: 2] ++
            [kill: 1, stop: 1, restart: 1, freeze: 1, thaw: 1] ++
-           Script.Syntax.steps_of_version_5() ++
+           [cut_link: 1, cut_link: 2, cut_link: 3, restart: 2] ++
            for(arity <- 1..10, do: {:cut, arity})
 
   @assertions [assert: 1..2, refute: 1..2, flunk: 0..1, assert_raise: 2..3] ++

@@ -3,25 +3,21 @@ defmodule Netsplit.Drill.Script.Options do
 
   alias Netsplit.Drill.Text
 
-  @doc "Returns the fields of the step's command, for a drill file of `version`."
-  @spec read(:cut | :cut_link | :restart, term, pos_integer) :: {:ok, map} | {:error, String.t()}
-  def read(:cut, options, version) do
+  @doc "Returns the fields of the step's command."
+  @spec read(:cut | :cut_link | :restart, term) :: {:ok, map} | {:error, String.t()}
+  def read(:cut, options) do
     {traffic, others} = Keyword.split(options, [:traffic])
 
-    if traffic != [] and version < 5 do
-      {:error, "`cut` with `traffic:` needs `version 5` at the top of the file."}
-    else
-      with {:ok, fields} <- traffic(:cut, traffic),
-           {:ok, noticed} <- noticed(others, not fields.traffic),
-           do: {:ok, Map.put(fields, :noticed, noticed)}
-    end
+    with {:ok, fields} <- traffic(:cut, traffic),
+         {:ok, noticed} <- noticed(others, not fields.traffic),
+         do: {:ok, Map.put(fields, :noticed, noticed)}
   end
 
-  def read(:cut_link, options, _version), do: traffic(:cut_link, options)
-  def read(:restart, [], _version), do: {:ok, %{emptiesDisk: false}}
-  def read(:restart, [disk: :empty], _version), do: {:ok, %{emptiesDisk: true}}
+  def read(:cut_link, options), do: traffic(:cut_link, options)
+  def read(:restart, []), do: {:ok, %{emptiesDisk: false}}
+  def read(:restart, disk: :empty), do: {:ok, %{emptiesDisk: true}}
 
-  def read(:restart, other, _version),
+  def read(:restart, other),
     do: refuse("`restart` takes a node or a list of nodes, and the option `disk: :empty`", other)
 
   defp traffic(_step, []), do: {:ok, %{traffic: false}}

@@ -25,17 +25,13 @@ defmodule Netsplit.Drill.Script.Syntax do
     :shift_clock,
     :node_name
   ]
-
-  @doc "The steps that an older file does not import, since it may import others of these names."
-  @spec steps_of_version_5() :: keyword(arity)
-  def steps_of_version_5, do: [cut_link: 1, cut_link: 2, cut_link: 3, restart: 2]
+  @steps_of_version_5 [cut_link: 1, cut_link: 2, cut_link: 3, restart: 2]
 
   @spec read(Macro.t(), pos_integer, pos_integer) :: map
   def read(body, line, version) do
-    start = quote(do: Script.put_version(unquote(version)))
     code = Macro.postwalk({:__block__, [], Source.forms(body)}, &rewrite_statements/1)
     # Append `:ok`, because a tail call would leave no line in the stack trace.
-    source = Source.source({:__block__, [], [start, code, :ok]}, line)
+    source = Source.source({:__block__, [], [code, :ok]}, line)
     %{expression: %{source | text: "steps", line: line}, version: version}
   end
 
@@ -67,7 +63,7 @@ defmodule Netsplit.Drill.Script.Syntax do
     if steps = Enum.find_value(drills, & &1[:steps]) do
       forms = prelude |> Source.quoted("") |> Source.forms() |> Enum.reject(&imports_ex_unit?/1)
       own = Enum.flat_map(forms, &defined_functions/1)
-      newer = if steps.version < 5, do: steps_of_version_5(), else: []
+      withheld = withheld_steps(steps.version, forms, drills)
 
       {modules, others} = Enum.split_with(forms, &Source.Modules.definition?/1)
       known = for {{_name, _arity}, _} = function <- Origin.learn(others, []), do: function
@@ -76,7 +72,7 @@ defmodule Netsplit.Drill.Script.Syntax do
         for form <- forms,
             do:
               if(form in modules,
-                do: prepare_module(form, newer),
+                do: prepare_module(form, withheld),
                 else: watch_function(form, known)
               )
 
@@ -84,7 +80,7 @@ defmodule Netsplit.Drill.Script.Syntax do
         quote do
           require ExUnit.Assertions
           require Watch
-          unquote(quote_import(own ++ newer))
+          unquote(quote_import(own ++ withheld))
           unquote_splicing(watched)
         end
 
@@ -92,7 +88,7 @@ defmodule Netsplit.Drill.Script.Syntax do
 
       %{
         prelude: prelude,
-        blocks: Enum.map(drills, &watch_steps(put_requirements(&1, forms), known))
+        blocks: Enum.map(drills, &watch_steps(put_requirements(&1, forms, withheld), known))
       }
     else
       file
@@ -101,14 +97,22 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   def import_steps(error), do: error
 
+  # Before version 5 these names were free, so a file of such a version may import its own.
+  defp withheld_steps(version, prelude, drills) do
+    scripts = for %{steps: steps} <- drills, do: Source.quoted(steps.expression, "")
+    parts = Enum.reject(Macro.prewalker([prelude, scripts]), &imports_ex_unit?/1)
+    imports? = Enum.any?(parts, &match?({name, _, [_ | _]} when name in [:import, :use], &1))
+    if version < 5 and imports?, do: @steps_of_version_5, else: []
+  end
+
   defp quote_import(except),
     do: quote(do: import(Script.Macros, except: unquote(Enum.uniq(except)), warn: false))
 
   # A module can use the steps too, except those whose names it defines.
-  defp prepare_module(module, newer) do
+  defp prepare_module(module, withheld) do
     module
     |> Source.Modules.prepend(fn definition ->
-      quote_import(Enum.flat_map(Macro.prewalker(definition), &defined_functions/1) ++ newer)
+      quote_import(Enum.flat_map(Macro.prewalker(definition), &defined_functions/1) ++ withheld)
     end)
     |> Macro.postwalk(&if(imports_ex_unit?(&1), do: nil, else: &1))
     |> watch_function([])
@@ -150,7 +154,7 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   defp defined_functions(_form), do: []
 
-  defp put_requirements(%{steps: %{expression: source}} = drill, prelude) do
+  defp put_requirements(%{steps: %{expression: source}} = drill, prelude, withheld) do
     own = prelude |> Enum.flat_map(&defined_functions/1) |> Keyword.keys()
     code = Macro.prewalk(Source.quoted(source, ""), &unpipe/1)
 
@@ -158,7 +162,7 @@ defmodule Netsplit.Drill.Script.Syntax do
       for {name, meta, [first | _] = arguments} when name in @steps_taking_nodes <-
             Macro.prewalker(code),
           name not in own,
-          drill.steps.version >= 5 or {name, length(arguments)} not in steps_of_version_5(),
+          {name, length(arguments)} not in withheld,
           node when is_atom(node) <-
             List.flatten(if name in [:cut, :cut_link], do: arguments, else: [first]),
           do: %{node: Atom.to_string(node), line: meta[:line]}
@@ -167,7 +171,7 @@ defmodule Netsplit.Drill.Script.Syntax do
     %{drill | steps: Map.merge(drill.steps, %{mentions: mentions, shiftsClock: clock?})}
   end
 
-  defp put_requirements(drill, _prelude), do: drill
+  defp put_requirements(drill, _prelude, _withheld), do: drill
 
   defp unpipe({:|>, _, [first, {name, meta, rest}]}) when is_list(rest),
     do: {name, meta, [first | rest]}
@@ -178,11 +182,8 @@ defmodule Netsplit.Drill.Script.Syntax do
   @spec explain_compile_error(String.t()) :: String.t()
   def explain_compile_error(error) do
     case Regex.run(~r/^undefined function (\S+)/, error) do
-      [_, "cut_link/2"] ->
-        "`cut_link` needs `version 5` at the top of the file."
-
-      [_, "restart/2"] ->
-        "`restart` with `disk:` needs `version 5` at the top of the file."
+      [_, step] when step in ["cut_link/2", "cut_link/3", "restart/2"] ->
+        "In a file with `import` or `use`, #{step} needs `version 6` at the top."
 
       [_, function] ->
         "#{function} is neither a step nor a function of this file. The steps are on, cut, " <>

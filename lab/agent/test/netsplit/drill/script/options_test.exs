@@ -1,19 +1,14 @@
 defmodule Netsplit.Drill.Script.OptionsTest do
   use ExUnit.Case, async: true
 
-  import Netsplit.Drill.Script.Options, only: [read: 3]
+  import Netsplit.Drill.Script.Options, only: [read: 2]
 
   test "a cut is noticed by default, unless it has traffic" do
-    assert read(:cut, [], 4) == {:ok, %{noticed: true, traffic: false}}
-    assert read(:cut, [silent: true], 4) == {:ok, %{noticed: false, traffic: false}}
-    assert read(:cut, [traffic: false], 5) == {:ok, %{noticed: true, traffic: false}}
-    assert read(:cut, [traffic: true], 5) == {:ok, %{noticed: false, traffic: true}}
-    assert read(:cut, [traffic: true, noticed: [:b]], 5) == {:ok, %{noticed: [:b], traffic: true}}
-  end
-
-  test "traffic needs version 5" do
-    assert {:error, text} = read(:cut, [noticed: false, traffic: true], 4)
-    assert text =~ "needs `version 5`"
+    assert read(:cut, []) == {:ok, %{noticed: true, traffic: false}}
+    assert read(:cut, silent: true) == {:ok, %{noticed: false, traffic: false}}
+    assert read(:cut, traffic: false) == {:ok, %{noticed: true, traffic: false}}
+    assert read(:cut, traffic: true) == {:ok, %{noticed: false, traffic: true}}
+    assert read(:cut, traffic: true, noticed: [:b]) == {:ok, %{noticed: [:b], traffic: true}}
   end
 
   test "a wrong option is refused with the right one" do
@@ -24,7 +19,7 @@ defmodule Netsplit.Drill.Script.OptionsTest do
           {:restart, [disk: :full], "`disk: :empty`"},
           {:restart, :b, "a list of nodes"}
         ] do
-      assert {:error, text} = read(step, options, 5)
+      assert {:error, text} = read(step, options)
       assert text =~ right
       assert text =~ "not #{inspect(options)}."
     end

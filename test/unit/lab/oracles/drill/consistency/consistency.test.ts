@@ -180,15 +180,10 @@ test('a pass says that kill-all was not tried, unless all nodes were killed at o
   assert.deepEqual(gapsAfterKilling(['a', 'b', 'c']), []);
 });
 
-test('a history with kill-all has version 6', () => {
-  const history = storeHistory('linearizable', refusing);
-  assert.equal(parseHistoryFile(historyText([{ ...history, drill: { ...history.drill, scenarios: ['kill-all'] } }])).version, 6);
-});
-
 test('a stale read points at get and shows its three calls, also from a saved history', () => {
   const { version, drills } = parseHistoryFile(historyText([storeHistory('linearizable', readingLocally)]));
   const [failure] = judge(drills[0]!).failures;
-  assert.equal(version, 5);
+  assert.equal(version, 6);
   assert.equal(failure?.message, 'Not linearizable: a stale read. Node a returned 1, 2.1 s after node c had stored 2.');
   assert.deepEqual(failure.place, placeOf('Read'));
   assert.deepEqual(
