@@ -65,7 +65,7 @@ function gotchaSection(
       outdented(rule.rationale),
       '',
       ...(symptoms.length === 0 ? [] : [`Seen as: ${symptoms.join('; ')}.`, '']),
-      rule.retired ?? `Rule \`${rule.id}\` looks for it.`,
+      `Rule \`${rule.id}\` looks for it.`,
       '',
       ...links(rule.references),
     ]),

@@ -7,9 +7,8 @@ import { compileGlob } from '../text/glob-pattern';
 import { limits } from '../text/limits';
 import { didYouMean } from '../text/nearest';
 import type { Range } from '../text/positions';
-import { labRule } from './lab-rules';
-import { retiredRule } from './retired';
 import type { Rule, Severity } from './rule';
+import { unknownRuleWarning } from './rule-ids';
 
 /** `default` reports problems worth acting on. `strict` adds findings that are correct but rarely matter. */
 export const profiles = ['default', 'strict'] as const;
@@ -86,18 +85,22 @@ function matchesAnyGlob(globs: readonly string[], path: string): boolean {
   return matchersOf(globs).some((matcher) => matcher(path));
 }
 
+export interface ParsedConfiguration {
+  readonly configuration: Configuration;
+  readonly errors: readonly ConfigurationError[];
+  /** Unknown rule ids. They leave the file valid, because another release may have the rule. */
+  readonly warnings: readonly ConfigurationError[];
+}
+
 /** Parses a configuration. Invalid entries are omitted and reported in `errors`. Comments and trailing commas are allowed. */
-export function parseConfiguration(
-  text: string,
-  rules: readonly Rule[],
-): { readonly configuration: Configuration; readonly errors: readonly ConfigurationError[] } {
+export function parseConfiguration(text: string, rules: readonly Rule[]): ParsedConfiguration {
   const tooDeep = jsonDepthErrorIn(text);
   if (tooDeep) {
     const { message, offset: start } = tooDeep;
-    return { configuration: emptyConfiguration, errors: [{ message, range: { start, end: start + 1 } }] };
+    return { configuration: emptyConfiguration, errors: [{ message, range: { start, end: start + 1 } }], warnings: [] };
   }
-  const ids = rules.map((rule) => rule.id);
   const errors: ConfigurationError[] = [];
+  const warnings: ConfigurationError[] = [];
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(text.replace(/^\uFEFF/, ' '), syntaxErrors, { allowTrailingComma: true });
   const [firstError] = syntaxErrors;
@@ -106,6 +109,7 @@ export function parseConfiguration(
     return {
       configuration: emptyConfiguration,
       errors: [{ message: fence.message, range: { start: fence.offset, end: fence.offset + 3 } }],
+      warnings: [],
     };
   if (firstError) errors.push(syntaxError(firstError, text));
 
@@ -153,10 +157,11 @@ export function parseConfiguration(
   return {
     configuration: { ...rest, ...(profile && { profile }), ...(cluster !== undefined && { cluster }), ...(baseline && { baseline }) },
     errors: errors.sort((a, b) => a.range.start - b.range.start),
+    warnings,
   };
 
-  function report(node: Node, message: string): void {
-    if (errors.length < limits.errors.most) errors.push({ message, range: { start: node.offset, end: node.offset + node.length } });
+  function report(node: Node, message: string, into = errors): void {
+    if (into.length < limits.errors.most) into.push({ message, range: { start: node.offset, end: node.offset + node.length } });
   }
 
   function readOverride(node: Node): void {
@@ -180,8 +185,9 @@ export function parseConfiguration(
     const read = new Map<string, Level>();
     for (const [key, value] of properties(node, '`rules`')) {
       const id = String(key.value);
-      if (!ids.includes(id) && !retiredRule(id) && !labRule(id)) {
-        report(key, `There is no rule \`${id}\`.${didYouMean(id, ids)}`);
+      const warning = unknownRuleWarning(id, rules);
+      if (warning) {
+        report(key, warning, warnings);
         continue;
       }
       const level = levels.find((known) => known === value.value);

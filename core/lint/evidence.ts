@@ -9,8 +9,6 @@ export interface RuleFacts {
   readonly category: string;
   readonly rationale: string;
   readonly references: readonly string[];
-  /** Only for a retired rule: why it was retired, and what replaces it. */
-  readonly retired?: string;
   /** An example has a `path` if it is not an ordinary Elixir source file. */
   readonly examples: readonly { readonly title: string; readonly bad?: string; readonly good?: string; readonly path?: string }[];
 }

@@ -1,7 +1,7 @@
 /** Runs the rules on a file's facts, and applies suppression comments and configured severities to their findings. */
 
 import { type ConditionResult, checkCondition } from '../analysis/conditions';
-import { addToGroup, callsTo, type FileFacts, groupBy } from '../elixir/facts';
+import { addToGroup, callsTo, type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { OutOfSteps, withBudget } from '../elixir/step-budget';
 import { withCap } from '../incremental/caps';
 import { manifestFacts } from '../project/manifests';
@@ -16,8 +16,8 @@ import { withUnusedNamesRemoved } from './edits/orphans';
 import type { LintFinding } from './finding';
 import { labRule } from './lab-rules';
 import { localStoreCommentAt } from './local-on-purpose';
-import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
+import { mergedRules } from './rule-ids';
 import { assignSeverity } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
@@ -64,7 +64,7 @@ export interface LintOptions extends CheckOptions {
   readonly strict?: boolean;
 }
 
-/** Whether a rule runs: it is on, or the user has turned on a retired rule that was merged into it. */
+/** Whether a rule runs: it is on, or the user has turned on a rule that was merged into it. */
 export function isEnabled(rule: Rule, options: Pick<LintOptions, 'levelOf' | 'isConfigured'>): boolean {
   return options.levelOf(rule) !== 'off' || configuredFormerRules(rule, options).some((former) => options.levelOf(former) !== 'off');
 }
@@ -72,6 +72,11 @@ export function isEnabled(rule: Rule, options: Pick<LintOptions, 'levelOf' | 'is
 function configuredFormerRules(rule: Rule, options: Pick<LintOptions, 'isConfigured'>): readonly Rule[] {
   return formerRulesOf(rule).filter((former) => options.isConfigured?.(former));
 }
+
+/** Returns a copy of the rule for each id that was merged into it, so that the settings of those ids can be looked up. */
+const formerRulesOf = onceFor((rule: Rule): readonly Rule[] =>
+  [...mergedRules].flatMap(([id, into]) => (into === rule.id ? [{ ...rule, id }] : [])),
+);
 
 /** The step budget for one run of `check` or `checkProject`. Real files take up to 50,000 steps. */
 export const ruleBudget = 2_500_000;
@@ -302,7 +307,7 @@ function suppressionOutcomes(
   const outcome = (name: NamedRule): SuppressedRule => {
     if (used.has(name)) return { ...name, effect: 'used' };
     if (known.has(name.id)) return { ...name, effect: decided.has(name.id) ? 'unused' : 'undecided' };
-    if (retiredRule(name.id) || labRule(name.id)) return { ...name, effect: 'undecided' };
+    if (mergedRules.has(name.id) || labRule(name.id)) return { ...name, effect: 'undecided' };
     const meant = nearest(name.id, known);
     return meant === undefined ? { ...name, effect: 'unknown rule' } : { ...name, effect: 'unknown rule', nearest: meant };
   };

@@ -189,7 +189,7 @@ export interface Finding {
    * or baseline entry for any of the rules applies to all.
    */
   readonly defect?: string;
-  /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
+  /** The id of a merged rule that this finding also has. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
   /**
    * A finding in inlined code has two locations: the call site and the wrapper. This is the one that is not `range`. Suppression comments

@@ -1,5 +1,5 @@
 /** Finds, parses and caches the `.netsplit.json` that applies to a file. */
-import { type Configuration, type ConfigurationError, emptyConfiguration, parseConfiguration } from '../lint/configuration';
+import { type Configuration, emptyConfiguration, type ParsedConfiguration, parseConfiguration } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import { getOrCreate } from '../text/collections';
 import type { AncestorLookup } from './ancestor-lookup';
@@ -10,11 +10,9 @@ import { folderOf, nameOf, pathWithin, placeIn, resolvePlace } from './places';
 export const configurationName = '.netsplit.json';
 
 /** A configuration file as last read. */
-export interface ConfigurationFile {
+export interface ConfigurationFile extends ParsedConfiguration {
   readonly file: string;
   readonly text: string;
-  readonly configuration: Configuration;
-  readonly errors: readonly ConfigurationError[];
   /** The reason, if the file could not be read. */
   readonly unreadable?: string;
   /** The configured baseline. A broken one is not among `errors`, because a command must still be able to overwrite it. */
@@ -66,10 +64,10 @@ export function createConfigurations(
   }
 
   function parsed(file: string, text: string): ConfigurationFile {
-    const { configuration, errors } = parseConfiguration(text, rules);
+    const { configuration, errors, warnings } = parseConfiguration(text, rules);
     if (errors.length === 0) lastGood.set(file, configuration);
     // Keep the last valid configuration, so that a syntax error during editing does not turn every rule back on.
-    return { file, text, configuration: lastGood.get(file) ?? configuration, errors };
+    return { file, text, configuration: lastGood.get(file) ?? configuration, errors, warnings };
   }
 
   async function withBaseline(found: ConfigurationFile): Promise<ConfigurationFile> {
@@ -87,6 +85,7 @@ export function createConfigurations(
     text: '',
     configuration: emptyConfiguration,
     errors: [],
+    warnings: [],
     unreadable: reason,
   });
 

@@ -5,7 +5,6 @@ import { gzipSync } from 'node:zlib';
 import type { OnLoadResult, Plugin } from 'esbuild';
 import type { Page } from '../../core/lint/pages/page';
 import { readPage } from '../../core/lint/pages/read';
-import { retiredRule } from '../../core/lint/retired';
 import { readDocument } from '../../design/shared/read-prose';
 import { root } from '../root';
 import { readText } from './text-files';
@@ -115,12 +114,10 @@ export const rulePages = (decoder: string): Plugin => ({
 function readRulePages(): Record<string, Page> {
   const ids = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => /^(\w+-.+)\.md$/.exec(name)?.[1] ?? []);
   return Object.fromEntries(
-    ids
-      .filter((id) => !retiredRule(id))
-      .map((id) => {
-        const file = `docs/rules/${id}.md`;
-        return [id, readPage(file, readText(path.join(root, file))).page];
-      }),
+    ids.map((id) => {
+      const file = `docs/rules/${id}.md`;
+      return [id, readPage(file, readText(path.join(root, file))).page];
+    }),
   );
 }
 

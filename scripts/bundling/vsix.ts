@@ -76,7 +76,7 @@ function rewordPages(folder: string): void {
 function manifest(): object {
   const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   const schema = JSON.parse(readFileSync(path.join(root, 'client/netsplit.schema.json'), 'utf8'));
-  const { properties, additionalProperties } = schema.definitions.rules;
-  Object.assign(rest.contributes.configuration[0].properties['netsplit.rules'], { additionalProperties, properties });
+  const { properties } = schema.definitions.rules;
+  Object.assign(rest.contributes.configuration[0].properties['netsplit.rules'], { additionalProperties: false, properties });
   return { ...rest, files: [...assets, ...builtParts, 'README.md'] };
 }

@@ -5,7 +5,6 @@ import { explain } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
 import { pageOf } from '../../core/lint/pages/index';
 import { pageMarker, proofOpening } from '../../core/lint/pages/read';
-import { explainRetired, retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { promptFiles } from '../../design/assistant/method';
@@ -32,7 +31,6 @@ const provingCommandsByRule = provingCommands();
 
 const pages = new Map<string, string>([
   ...[...rules, ...labRules].map((rule) => [`docs/rules/${rule.id}.md`, pageText(rule)] as const),
-  ...retiredRules.map((rule) => [`docs/rules/${rule.id}.md`, explainRetired(rule)] as const),
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', rulesPage()],
   ['docs/cli.md', cliPage()],

@@ -2,7 +2,6 @@
 import { describedPackages } from '../../core/libraries/functions';
 import { editKindsOf } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
-import { retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { bullets, joinLines } from '../../core/text/markdown';
@@ -23,7 +22,6 @@ export function rulesPage(): string {
     ...['race', 'drill'].flatMap((command) =>
       bulletSection(`Reported by a ${command}`, labRules.filter(({ id }) => id.startsWith(command)).map(link)),
     ),
-    ...bulletSection('Retired', retiredRules.map(link)),
     '## Library versions',
     '',
     `The rules know ${joinWithAnd(describedPackages.map(({ name, version }) => `\`${name}\` ${version}`).sort())}.`,

@@ -1,18 +1,15 @@
 // Generates the JSON schema of `.netsplit.json`. The `netsplit.rules` setting gets its rules from it when the extension is staged.
 import { baselinePathPattern, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';
-import { retiredRules, retirementNoticeOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
 
 function ruleSeveritySchemas(): object {
-  const retired = retiredRules.map((rule) => [rule.id, { type: 'string', enum: levels, description: retirementNoticeOf(rule) }]);
-  return Object.fromEntries([
-    ...[...rules, ...labRules].map((rule) => [
+  return Object.fromEntries(
+    [...rules, ...labRules].map((rule) => [
       rule.id,
       { type: 'string', enum: levels, default: rule.strict ? 'off' : rule.severity, description: rule.summary },
     ]),
-    ...retired,
-  ]);
+  );
 }
 
 /** The JSON schema of `.netsplit.json`. */
@@ -67,7 +64,8 @@ export function schema(): string {
       rules: {
         description: 'Severity of each rule, or `off`.',
         type: 'object',
-        additionalProperties: false,
+        // The language server warns about an unknown id, and names the nearest.
+        additionalProperties: { type: 'string', enum: levels },
         properties: ruleSeveritySchemas(),
       },
     },

@@ -77,7 +77,7 @@ import { reviewAt } from './project/review';
 import { createEvidenceHandler } from './project/rule-evidence';
 import { supportOf } from './protocol/client-capabilities';
 import { errorStackOrMessage, logRejection } from './protocol/logged-failures';
-import { parseSettings, pulledSettings, pushedSettings } from './protocol/settings';
+import { parseSettings, pulledSettings, pushedSettings, withUnknownRulesLogged } from './protocol/settings';
 import { afterShutdownMethod } from './protocol/shutdown';
 import { normalizedPathOf, uriOf } from './protocol/uris';
 
@@ -137,7 +137,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     ...(place.disk && { disk: place.disk }),
   });
   const errors = createConfigurationErrorPublisher(connection, files);
-  const settings = support.configuration ? pulledSettings(connection) : pushedSettings(support.options.settings);
+  const givenSettings = support.configuration ? pulledSettings(connection) : pushedSettings(support.options.settings);
+  const settings = withUnknownRulesLogged(givenSettings, rules, connection);
   const settingsOf = (uri: string) => settings.of(uri);
   const workspace = createWorkspace({
     files,

@@ -64,7 +64,6 @@ test('invalid arguments exit with 2 and a specific error message', async (t) => 
     [['check', '--format', 'json', '--format', 'sarif'], /`--format` is given twice/],
     [['check', '--fix=yes'], /`--fix` takes no value/],
     [['check', '--fail-on', 'warn'], /`--fail-on` must be one of error, warning, info, hint, never/],
-    [['check', '--rule', 'clock-wall-elapse=off'], /there is no rule `clock-wall-elapse`\. Did you mean `clock-wall-elapsed`\?/],
     [['check', '--rule', 'clock-wall-elapsed'], /expected ID=LEVEL/],
     [['check', '--rule', 'clock-wall-elapsed=fatal'], /the level must be one of error, warning, info, hint, off/],
     [['check', '--unsafe-fixes'], /requires `--fix` or `--diff`/],

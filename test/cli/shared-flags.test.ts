@@ -9,7 +9,7 @@ import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
 import { formatNames } from '../../cli/src/format/formats';
 import { commandOfRule } from '../../cli/src/options/rule-commands';
-import { retiredRules } from '../../core/lint/retired';
+import { mergedRules } from '../../core/lint/rule-ids';
 import { rules } from '../../core/rules/index';
 import { directory, elapsedSource, fixtures, git, inProcess, read, write } from './netsplit';
 import { validSarif } from './sarif';
@@ -65,7 +65,6 @@ test('all commands reject the same usage errors with the same message and status
     ['--output-file json:link.json', /`link\.json` is source or settings/],
     ['--baseline a --write-baseline b', /^`--baseline` cannot be combined with `--write-baseline`\.$/],
     ['--baseline none.json', /^the baseline `none\.json` cannot be read/],
-    ['--rule none=off', /^`--rule none=off`: there is no rule `none`\./],
     ['--rule race-call-fails=off', /this command does not report `race-call-fails`; `netsplit race` does\.$/, ['check', 'doctor']],
     ['app --config bad.json', /^the configuration is not valid\.\nbad\.json:1:12: /],
     ['none', /^`none`: does not exist\.$/],
@@ -170,9 +169,26 @@ test('commands can share a baseline: each rewrites only its own entries, and doe
   assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /^1 finding written to `known\.json`\.\n/);
 });
 
+test('an unknown rule in the configuration or in --rule gets one warning, and the run goes on', async (t) => {
+  const cwd = repository(t);
+  write(cwd, { 'app/.netsplit.json': '{ "rules": { "clock-wall-elapse": "off" } }' });
+  for (const [name, args] of [
+    ['check', 'app'],
+    ['doctor', '--project app --config app/.netsplit.json'],
+    ['drill', '--project app --render app/history-1.json'],
+  ] as const) {
+    const { status, stderr } = await run(name, `${args} --rule zebra=off --fail-on never`, cwd);
+    assert.equal(status, 0, stderr);
+    const [flag, setting, ...others] = stderr.split('\n').filter((line) => line.includes('warning: '));
+    assert.match(flag ?? '', /`--rule zebra=off`: there is no rule `zebra`\./, name);
+    assert.match(setting ?? '', /^app\/\.netsplit\.json:1:14: warning: There is no rule .* Did you mean `clock-wall-elapsed`\?$/, name);
+    assert.deepEqual(others, [], name);
+  }
+});
+
 test('`check` rule ids do not collide with ids of other commands, which share the baseline', () => {
   assert.deepEqual(
-    [...rules, ...retiredRules].map(({ id }) => id).filter((id) => commandOfRule(id) !== 'check'),
+    [...rules.map(({ id }) => id), ...mergedRules.keys()].filter((id) => commandOfRule(id) !== 'check'),
     [],
   );
 });

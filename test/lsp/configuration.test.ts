@@ -38,6 +38,7 @@ test('the server requests the settings at startup and after each change', async 
     await refreshed;
     assert.deepEqual(await severitiesOf(editor, uri), severities, JSON.stringify(settings));
   }
+  assert.equal(editor.log.filter(({ message }) => message.includes('There is no rule `no-such-rule`')).length, 1);
 });
 
 test('a client without workspace/configuration passes settings at initialization and in change notifications', async (t) => {
@@ -91,15 +92,18 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Information]);
   assert.deepEqual(editor.publications, []);
 
-  const wrong = '{\n  // 👩‍🚀\n  "rules": { "quorum-half-is-not-majorty": "hint" }\n}\n';
+  const wrong = '{\n  // 👩‍🚀\n  "profile": "stric", "rules": { "quorum-half-is-not-majorty": "hint" }\n}\n';
   writeFileSync(file, wrong);
   await notifyFileChange(editor, configuration, FileChangeType.Changed);
   const { diagnostics } = await editor.published(configuration, () => true);
   assert.deepEqual(
     diagnostics.map(({ range, severity, source }) => [textAt(wrong, range), severity, source]),
-    [['"quorum-half-is-not-majorty"', DiagnosticSeverity.Error, 'netsplit']],
+    [
+      ['"stric"', DiagnosticSeverity.Error, 'netsplit'],
+      ['"quorum-half-is-not-majorty"', DiagnosticSeverity.Warning, 'netsplit'],
+    ],
   );
-  assert.match(String(diagnostics[0]?.message), /quorum-half-is-not-majority/);
+  assert.match(String(diagnostics[1]?.message), /quorum-half-is-not-majority/);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Information]);
 
   // While the file is open, the editor's text overrides the one on disk.
@@ -109,7 +113,7 @@ test('an invalid .netsplit.json gets a diagnostic, and the last valid configurat
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Hint]);
   assert.deepEqual(await editor.diagnostics(configuration), []);
   await editor.close(configuration);
-  await editor.published(configuration, (params) => params.diagnostics.length === 1);
+  await editor.published(configuration, (params) => params.diagnostics.length === 2);
 
   rmSync(file);
   await notifyFileChange(editor, configuration, FileChangeType.Deleted);

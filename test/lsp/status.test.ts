@@ -29,7 +29,7 @@ for (const transport of [inMemory, worker]) {
     await editor.changeFiles([{ uri: configuration, type: 1 }]);
     assert.deepEqual(await statusOf(editor, uri), { configuration, configurationErrors: 0, took });
 
-    writeFileSync(path.join(folder, 'lib/.netsplit.json'), `{ "rules": { "${quorum}": "loud", "no-such-rule": "off" } }`);
+    writeFileSync(path.join(folder, 'lib/.netsplit.json'), `{ "rules": { "${quorum}": "loud", "no-such-rule": "off" }, "profile": 1 }`);
     await editor.changeFiles([{ uri: configuration, type: 2 }]);
     assert.deepEqual(await statusOf(editor, uri), { configuration, configurationErrors: 2, took });
 

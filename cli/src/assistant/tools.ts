@@ -3,7 +3,6 @@
 import { mergedFindingsOf } from '../../../core/lint/causes';
 import { explainBriefly } from '../../../core/lint/explain';
 import { labRule } from '../../../core/lint/lab-rules';
-import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { documentOf } from '../../../core/review/document';
 import { answersMarkdown, reviewMarkdown } from '../../../core/review/markdown';
@@ -96,8 +95,6 @@ export function explainRule(id: string): string {
 }
 
 function rulePage(id: string): string {
-  const retired = retiredRule(id);
-  if (retired) return explainRetired(retired);
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
   if (!rule) throw new Failure(unknownRuleMessage(id, id, rules));
   return explainBriefly(rule);

@@ -22,7 +22,14 @@ import { writeFixed } from '../files/write-fixed';
 import { formats } from '../format/formats';
 import { changedTargets, readMergeBaseSnapshot, unreadSubmoduleNotes } from '../git/files-at-commit';
 import { byPath } from '../lint/collect-results';
-import { type FoundTargets, findTargets, type Target, type TargetWithoutSettings, targetOf } from '../lint/find-targets';
+import {
+  configurationNotes,
+  type FoundTargets,
+  findTargets,
+  type Target,
+  type TargetWithoutSettings,
+  targetOf,
+} from '../lint/find-targets';
 import { type FixedFile, type LintRun, lintTargets } from '../lint/lint-targets';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { createParserThreads } from '../lint/parser-threads';
@@ -44,7 +51,10 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const start = performance.now();
   const options = readOptions(parsed, host);
   const givenBaseline = baselineOfFlags(options, host.cwd);
-  const asked = { levels: parseLevels(parsed.values('rule'), rules), ...(parsed.has('strict') && { profile: 'strict' as const }) };
+  const asked = {
+    levels: parseLevels(parsed.values('rule'), rules, host.note),
+    ...(parsed.has('strict') && { profile: 'strict' as const }),
+  };
   const timings = parsed.has('timings') ? createTimings() : noTimings;
   const { paths } = options;
   const configuration = parsed.value('config');
@@ -75,8 +85,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
     return 0;
   }
   const input = await readStdinTarget(parsed, host, disk);
-  const found: FoundTargets = input
-    ? { targets: [await targetOf(input, workspace, asked, host.cwd)], excluded: 0, notes: [] }
+  const piped = input && [await targetOf(input, workspace, asked, host.cwd)];
+  const found: FoundTargets = piped
+    ? { targets: piped, excluded: 0, notes: configurationNotes(piped, host.cwd) }
     : await findTargets(paths.length > 0 ? paths : ['.'], workspace, asked, host.cwd);
   const notes: ProblemNote[] = [...found.notes];
   if (found.targets.length === 0) {

@@ -2,7 +2,6 @@
 
 import { explain as pageOf } from '../../../core/lint/explain';
 import { labRule, labRules } from '../../../core/lint/lab-rules';
-import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
 import { causeRules } from '../doctor/causes';
 import { Failure } from '../failure';
@@ -31,12 +30,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (id === undefined || extra !== undefined)
     throw new Failure('expected one rule: `netsplit explain RULE`. `netsplit rules` lists all rules.');
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
-  const retired = retiredRule(id);
-  const page =
-    fileSyntax.get(id) ??
-    (rule && pageOf(rule)) ??
-    (retired && explainRetired(retired)) ??
-    causeRules().find((cause) => cause.id === id)?.page?.text;
+  const page = fileSyntax.get(id) ?? (rule && pageOf(rule)) ?? causeRules().find((cause) => cause.id === id)?.page?.text;
   if (!page) throw new Failure(unknownRuleMessage(`explain ${id}`, id, [...rules, ...labRules, ...causeRules()]));
   host.stdout.write(highlightMarkdown(page, coloursFor(host.stdout, host.env)));
   return 0;

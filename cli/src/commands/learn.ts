@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import { factsOfRule } from '../../../core/lint/evidence';
-import { factsOfRetired, retiredRule } from '../../../core/lint/retired';
 import { resolvePlaceholderNames } from '../../../core/project/own-names';
 import { rules } from '../../../core/rules/index';
 import { didYouMean } from '../../../core/text/nearest';
@@ -83,8 +82,6 @@ async function writeSymptomCode(symptom: string, directory: string, host: Host):
 }
 
 async function gotchaSection(id: string, paths: readonly string[], host: Host): Promise<Section> {
-  const retired = retiredRule(id);
-  if (retired) return gotchaOfRule(factsOfRetired(retired));
   const rule = rules.find((candidate) => candidate.id === id);
   if (!rule) throw new Failure(unknownRuleMessage(`--gotcha ${id}`, id, rules));
   if (paths.length === 0) return gotchaOfRule(factsOfRule(rule));

@@ -8,9 +8,9 @@ import { createPathFormatter, type PathFormatter, relativePath } from '../files/
 import { formatOf, type ParsedArguments } from '../options/arguments';
 import { outputNameByFlag } from '../options/output-paths';
 import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
-import { describeFindings, type Findings, type ProblemNote, type Report } from '../output/report';
+import { describeFindings, describeNote, type Findings, type ProblemNote, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import type { Colours } from '../terminal/text';
+import { type Colours, oneLine } from '../terminal/text';
 import { findingsFrom, type RunOccurrences } from './findings';
 import { type LabFormat, labFormats } from './flags';
 import { withLab } from './load';
@@ -119,6 +119,7 @@ async function openLabReporter(
   // The name only selects the entries that `--write-baseline` replaces, and `verify` lacks that flag.
   const { asked, baselinesOf, preview, write } = openReporter(parsed, host, name === 'verify' ? 'race' : name, labRules);
   const opened = await openConfiguredWorkspace(parsed, project.directory, cwd);
+  for (const note of opened.notes) host.note(oneLine(describeNote(note)));
   // A broken baseline must fail before the run, which can take minutes.
   await baselinesOf(opened, [`${project.directory}/mix.exs`]);
   const withBaselines = async (outcome: RunOccurrences) => {

@@ -1,7 +1,7 @@
 /** Expands the command line's paths to the files to lint, each with its settings. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { overrideWithSettings, type UserSettings } from '../../../core/lint/configuration';
+import { type ConfigurationError, overrideWithSettings, type UserSettings } from '../../../core/lint/configuration';
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin, placeIn } from '../../../core/workspace/places';
@@ -9,7 +9,7 @@ import type { FileSettings, Workspace } from '../../../core/workspace/workspace'
 import { reasonOf, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { comparePaths, relativePath } from '../files/shown-paths';
-import type { ProblemNote } from '../output/report';
+import { describeNote, type ProblemNote } from '../output/report';
 
 /** A file to lint. */
 export interface Target {
@@ -31,16 +31,27 @@ export async function targetOf(plain: TargetWithoutSettings, workspace: Workspac
   return { ...plain, settings };
 }
 
-function requireValidConfiguration({ file, text, errors, unreadable }: ConfigurationFile, cwd: string): void {
-  const shown = relativePath(cwd, file);
-  if (unreadable !== undefined) throw new Failure(`the configuration \`${shown}\` cannot be read: ${unreadable}.`);
-  if (errors.length === 0) return;
+function requireValidConfiguration(read: ConfigurationFile, cwd: string): void {
+  if (read.unreadable !== undefined)
+    throw new Failure(`the configuration \`${relativePath(cwd, read.file)}\` cannot be read: ${read.unreadable}.`);
+  if (read.errors.length > 0)
+    throw new Failure(`the configuration is not valid.\n${notesOf(read, read.errors, cwd).map(describeNote).join('\n')}`);
+}
+
+/** Returns the warnings of the targets' configuration files. */
+export function configurationNotes(targets: readonly Target[], cwd: string): readonly ProblemNote[] {
+  const files = new Set(targets.flatMap(({ settings }) => settings.configuration ?? []));
+  return [...files].flatMap((read) => notesOf(read, read.warnings, cwd)).map((note) => ({ ...note, message: `warning: ${note.message}` }));
+}
+
+function notesOf({ file, text }: ConfigurationFile, problems: readonly ConfigurationError[], cwd: string): readonly ProblemNote[] {
   const starts = lineStarts(text);
-  const places = errors.map(({ message, range }) => {
-    const { line, column } = positionAt(starts, range.start);
-    return `${shown}:${line}:${column}: ${message}`;
-  });
-  throw new Failure(`the configuration is not valid.\n${places.join('\n')}`);
+  return problems.map(({ message, range }) => ({
+    path: relativePath(cwd, file),
+    position: positionAt(starts, range.start),
+    message,
+    fatal: false,
+  }));
 }
 
 export interface FoundTargets {
@@ -48,7 +59,7 @@ export interface FoundTargets {
   readonly targets: readonly Target[];
   /** The number of files that the configuration excludes. */
   readonly excluded: number;
-  /** One note for each directory that could not be read. */
+  /** One note for each directory that could not be read, and for each warning of a configuration. */
   readonly notes: readonly ProblemNote[];
 }
 
@@ -77,7 +88,7 @@ export async function findTargets(args: readonly string[], workspace: Workspace,
   const all: Target[] = [];
   for (const plain of found.values()) all.push(await targetOf(plain, workspace, asked, cwd));
   const targets = all.filter(({ named, settings }) => named || !settings.isExcluded).sort((a, b) => comparePaths(a.shown, b.shown));
-  return { targets, excluded: all.length - targets.length, notes };
+  return { targets, excluded: all.length - targets.length, notes: [...notes, ...configurationNotes(all, cwd)] };
 }
 
 function isDirectory(place: string, argument: string): boolean {

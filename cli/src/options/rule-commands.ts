@@ -12,7 +12,7 @@ export type ReportingCommand = Exclude<RunKind, 'drill --from-tests'>;
 export const runKindOfRule = (id: string): RunKind =>
   id === 'drill-state-on-one-node' || id === 'drill-state-lost-at-deploy' ? 'drill --from-tests' : commandOfRule(id);
 
-/** Retired and unknown ids belong to `check`. */
+/** Unknown ids belong to `check`. */
 export function commandOfRule(id: string): ReportingCommand {
   if (labRule(id)) return id.startsWith('race-') ? 'race' : 'drill';
   return causeIds.includes(id) ? 'doctor' : 'check';

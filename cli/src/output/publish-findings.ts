@@ -7,7 +7,7 @@ import { maskValues } from '../../../core/text/mask';
 import type { Cache } from '../cache/index';
 import { Failure } from '../failure';
 import { type FormatName, formats } from '../format/formats';
-import { targetOf } from '../lint/find-targets';
+import { configurationNotes, targetOf } from '../lint/find-targets';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import type { ParsedArguments } from '../options/arguments';
 import type { ReportingCommand } from '../options/rule-commands';
@@ -73,7 +73,7 @@ export function openReporter(
     return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
   };
   return {
-    asked: { levels: parseLevels(parsed.values('rule'), rules) },
+    asked: { levels: parseLevels(parsed.values('rule'), rules, host.note) },
     baselinesOf: async (opened, paths) =>
       givenBaseline ?? (opened ? configuredBaselines(opened.workspace, paths, host.cwd) : () => undefined),
     preview,
@@ -127,9 +127,9 @@ export async function openConfiguredWorkspace(
   directory: string,
   cwd: string,
   cache?: Cache,
-): Promise<RunWorkspace> {
+): Promise<RunWorkspace & { readonly notes: readonly ProblemNote[] }> {
   const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config'), cache });
   const manifest = { file: path.resolve(cwd, directory, 'mix.exs'), shown: 'mix.exs', named: true };
-  await targetOf(manifest, opened.workspace, { levels: new Map() }, cwd);
-  return opened;
+  const target = await targetOf(manifest, opened.workspace, { levels: new Map() }, cwd);
+  return { ...opened, notes: configurationNotes([target], cwd) };
 }

@@ -63,7 +63,8 @@ async function findingsAtCommit(
   // A baseline can have any name, so every changed file is read.
   const disk = diskAtCommit(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createCachingDisk());
   const opened = await openWorkspace(cwd, [root], { disk, configuration: parsed.value('config') });
-  const asked = { levels: parseLevels(parsed.values('rule'), labRules) };
+  // The command has already warned about unknown ids.
+  const asked = { levels: parseLevels(parsed.values('rule'), labRules, () => {}) };
   const findings = await findingsFrom({ root, occurrences: occurrencesOf(before) }, opened, asked, cwd);
   if (parsed.has('no-baseline')) return findings;
   const given = parsed.value('baseline');

@@ -1,7 +1,6 @@
 /** Opens the rule documentation that ships with the extension. */
 
 import { commands, type ExtensionContext, languages, Uri, window } from 'vscode';
-import { retiredRule } from '../../../core/lint/retired';
 
 export function ruleDocsFolder(context: ExtensionContext): Uri {
   return Uri.joinPath(context.extensionUri, 'docs', 'rules');
@@ -12,7 +11,7 @@ export async function explainRule(context: ExtensionContext, rule: unknown, head
   const rules = rulesOf(context);
   const chosen = typeof rule === 'string' ? rule : await pickRule(rules);
   if (chosen === undefined) return;
-  if (!rules.some(({ id }) => id === chosen) && !retiredRule(chosen)) {
+  if (!rules.some(({ id }) => id === chosen)) {
     void window.showErrorMessage(`Netsplit has no rule named ${chosen}.`);
     return;
   }
@@ -48,9 +47,7 @@ export interface RuleSummary {
 export function rulesOf(context: ExtensionContext): readonly RuleSummary[] {
   const general: GeneralSettings = context.extension.packageJSON.contributes.configuration[0];
   const { properties } = general.properties['netsplit.rules'];
-  return Object.entries(properties)
-    .filter(([id]) => !retiredRule(id))
-    .map(([id, { description }]) => ({ id, summary: description }));
+  return Object.entries(properties).map(([id, { description }]) => ({ id, summary: description }));
 }
 
 async function pickRule(rules: readonly RuleSummary[]): Promise<string | undefined> {

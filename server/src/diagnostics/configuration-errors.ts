@@ -1,9 +1,9 @@
 /**
- * Publishes errors in `.netsplit.json`. They are pushed even to clients that pull diagnostics, which do not pull for this file and may not
+ * Publishes errors and warnings in `.netsplit.json`. They are pushed even to clients that pull diagnostics, which do not pull for this file and may not
  * have it open.
  */
 import { findNodeAtLocation, parseTree } from 'jsonc-parser';
-import type { Connection } from 'vscode-languageserver';
+import { type Connection, DiagnosticSeverity } from 'vscode-languageserver';
 import type { ConfigurationError } from '../../../core/lint/configuration';
 import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin } from '../../../core/workspace/places';
@@ -18,12 +18,16 @@ export function createConfigurationErrorPublisher(connection: Connection, files:
 
   function publish(file: string, read: ConfigurationFile | undefined): void {
     const lines = convert.linesOf(read?.text ?? '');
-    const errors = (read ? [...read.errors, ...baselineErrors(read)] : []).map((error) => convert.toConfigurationDiagnostic(lines, error));
-    const json = JSON.stringify(errors);
+    const errors = read ? [...read.errors, ...baselineErrors(read)] : [];
+    const diagnostics = [
+      ...errors.map((error) => convert.toConfigurationDiagnostic(lines, error, DiagnosticSeverity.Error)),
+      ...(read?.warnings ?? []).map((warning) => convert.toConfigurationDiagnostic(lines, warning, DiagnosticSeverity.Warning)),
+    ];
+    const json = JSON.stringify(diagnostics);
     if ((published.get(file) ?? '[]') === json) return;
     published.set(file, json);
     const uri = files.document(file)?.uri ?? uriOf(file).toString();
-    logRejection(connection, 'Publishing', connection.sendDiagnostics({ uri, diagnostics: errors }));
+    logRejection(connection, 'Publishing', connection.sendDiagnostics({ uri, diagnostics }));
   }
 
   return {

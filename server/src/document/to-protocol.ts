@@ -100,8 +100,8 @@ function toRelated(lines: Lines, { message, range, path }: RelatedPlace, { uri, 
   return [{ message, location: { uri: other.uri, range: toRange(otherLines, range) } }];
 }
 
-export function toConfigurationDiagnostic(lines: Lines, { message, range }: ConfigurationError): Diagnostic {
-  return { range: toRange(lines, range), severity: DiagnosticSeverity.Error, source, message };
+export function toConfigurationDiagnostic(lines: Lines, { message, range }: ConfigurationError, severity: DiagnosticSeverity): Diagnostic {
+  return { range: toRange(lines, range), severity, source, message };
 }
 
 /** `diagnosticOf` returns a finding's diagnostic, preferably the one that the client sent with the request. */

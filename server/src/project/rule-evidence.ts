@@ -2,7 +2,6 @@
 
 import { URI } from 'vscode-uri';
 import { factsOfRule } from '../../../core/lint/evidence';
-import { factsOfRetired, retiredRules } from '../../../core/lint/retired';
 import { textOf } from '../../../core/workspace/files';
 import { nameOf, pathWithin } from '../../../core/workspace/places';
 import type { Evidence, EvidenceParams } from '../../../core/workspace/protocol';
@@ -23,8 +22,7 @@ const maxEvidenceFindings = 200;
 /** Creates the handler of `netsplit/evidence`, which lints the files with the requested rules, including strict-only ones. */
 export function createEvidenceHandler({ linting, filesBelow }: EvidenceOptions) {
   return async ({ rules: ids, files }: EvidenceParams, isCancelled: () => boolean): Promise<Evidence> => {
-    const retired = retiredRules.filter(({ id }) => ids.includes(id));
-    const rules = linting.rules.filter(({ id }) => ids.includes(id) || retired.some(({ mergedInto }) => mergedInto === id));
+    const rules = linting.rules.filter(({ id }) => ids.includes(id));
     const { linterAt } = createLintService({ ...linting, rules, named: true, onLate: () => {} });
     const folders = linting.folders();
     const found: Evidence['findings'][number][] = [];
@@ -38,11 +36,9 @@ export function createEvidenceHandler({ linting, filesBelow }: EvidenceOptions) 
       const path = folders.map((folder) => pathWithin(folder, file)).find((below) => below !== undefined) ?? nameOf(file);
       for (const finding of result.findings) {
         const { rule, ...rest } = factsOfFinding(finding, path, text);
-        const id = [rule.id, finding.formerRule].find((one) => one !== undefined && ids.includes(one));
-        if (id !== undefined) found.push({ ...rest, rule: id, uri });
+        found.push({ ...rest, rule: rule.id, uri });
       }
     }
-    const asked = rules.filter(({ id }) => ids.includes(id));
-    return { rules: [...asked.map(factsOfRule), ...retired.map(factsOfRetired)], findings: found.slice(0, maxEvidenceFindings) };
+    return { rules: rules.map(factsOfRule), findings: found.slice(0, maxEvidenceFindings) };
   };
 }

@@ -1,6 +1,8 @@
 /** The editor's settings `netsplit.*`, per resource. */
 import type { Connection } from 'vscode-languageserver';
 import type { Level, Profile } from '../../../core/lint/configuration';
+import type { Rule } from '../../../core/lint/rule';
+import { unknownRuleWarning } from '../../../core/lint/rule-ids';
 
 const scopes = ['off', 'project', 'open', 'all'] as const;
 
@@ -95,6 +97,23 @@ export function pushedSettings(initial: unknown): SettingsSource {
     changed(pushed) {
       const section = typeof pushed === 'object' && pushed !== null && 'netsplit' in pushed ? pushed.netsplit : undefined;
       if (section !== undefined) settings = parseSettings(section);
+    },
+  };
+}
+
+/** Logs a warning, once, for each id in `netsplit.rules` that names no rule. */
+export function withUnknownRulesLogged(source: SettingsSource, rules: readonly Rule[], connection: Connection): SettingsSource {
+  const checked = new Set<string>();
+  return {
+    ...source,
+    async of(uri) {
+      const settings = await source.of(uri);
+      for (const id of settings.rules.keys()) {
+        const warning = !checked.has(id) && unknownRuleWarning(id, rules);
+        if (warning) connection.console.warn(`netsplit.rules: ${warning}`);
+        checked.add(id);
+      }
+      return settings;
     },
   };
 }

@@ -89,7 +89,7 @@ suite('Configuration', () => {
       ...new Set(shown.filter(({ source }) => (source === 'netsplit') === own).map(({ range }) => range.start.line)),
     ];
     assert.deepEqual(lines(true).sort(), [3, 5]);
-    assert.deepEqual(lines(false).sort(), [3, 5]);
+    assert.deepEqual(lines(false), [5]);
   });
 
   test('settings can turn off one rule or all of Netsplit', async () => {

@@ -7,7 +7,6 @@ import test from 'node:test';
 import { splitName } from '../../../core/libraries/functions';
 import { libraries } from '../../../core/libraries/index';
 import { labRules } from '../../../core/lint/lab-rules';
-import { retiredRules } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules';
 import { sources } from '../../support/imports';
 
@@ -100,7 +99,7 @@ test('the rule list matches the rule file names', () => {
 
 test('every rule has a page, and every page and case file has a rule', () => {
   const idsIn = (folder: string) => readdirSync(folder).map((name) => path.basename(name, '.md'));
-  const paged = [...[...rules, ...labRules, ...retiredRules].map(({ id }) => id), 'README', 'quality'];
+  const paged = [...[...rules, ...labRules].map(({ id }) => id), 'README', 'quality'];
   assert.deepEqual(idsIn('docs/rules').sort(), paged.sort());
   assert.deepEqual(
     idsIn('test/rules').filter((id) => !rules.some((rule) => rule.id === id)),

@@ -153,13 +153,6 @@ test('`rpcWrappers` accepts only qualified function names without an arity', () 
 });
 
 const mistakes: readonly (readonly [what: string, text: string, at: string, message: RegExp])[] = [
-  [
-    'an unknown rule',
-    '{ "rules": { "rpc-infinite-timeouts": "off" } }',
-    '"rpc-infinite-timeouts"',
-    /no rule `rpc-infinite-timeouts`\. Did you mean `rpc-infinite-timeout`\?/,
-  ],
-  ['an unknown rule that is near none', '{ "rules": { "zebra": "off" } }', '"zebra"', /no rule `zebra`\.$/],
   ['an unknown severity', '{ "rules": { "clock-wall-elapsed": "warn" } }', '"warn"', /one of `error`, `warning`, `info`, `hint`, `off`/],
   ['a severity that is no text', '{ "rules": { "clock-wall-elapsed": 2 } }', '2', /one of `error`/],
   [
@@ -212,6 +205,20 @@ test('extreme nesting and overlong globs are config errors, not crashes', () => 
   assert.deepEqual(errorsOf(JSON.stringify({ exclude: [glob] })), [[`"${glob}"`, 'A glob can have at most 1000 characters.']]);
 });
 
+test('an unknown rule is a warning that names the nearest id, and a merged rule is known', () => {
+  const levels = { 'rpc-infinite-timeouts': 'off', 'race-call-fail': 'off', zebra: 'off', 'atomics-read-modify-write': 'hint' };
+  const { configuration, errors, warnings } = parseConfiguration(JSON.stringify({ rules: levels }), rules);
+  assert.deepEqual([errors, [...configuration.rules]], [[], [['atomics-read-modify-write', 'hint']]]);
+  assert.deepEqual(
+    warnings.map(({ message }) => message),
+    [
+      'There is no rule `rpc-infinite-timeouts`, so this setting has no effect. Did you mean `rpc-infinite-timeout`?',
+      'There is no rule `race-call-fail`, so this setting has no effect. Did you mean `race-call-fails`?',
+      'There is no rule `zebra`, so this setting has no effect. Remove it.',
+    ],
+  );
+});
+
 test('valid config entries are kept when others are invalid', () => {
   const { configuration, errors } = parseConfiguration(
     '{ "rules": { "zebra": "off", "clock-wall-elapsed": "hint" }, "exclude": [1, "a"] ',
@@ -219,7 +226,7 @@ test('valid config entries are kept when others are invalid', () => {
   );
   assert.deepEqual([...configuration.rules], [['clock-wall-elapsed', 'hint']]);
   assert.deepEqual(configuration.exclude, ['a']);
-  assert.equal(errors.length, 3);
+  assert.equal(errors.length, 2);
 });
 
 test('the JSON schema agrees with the parser', () => {
