@@ -9,6 +9,10 @@ export const webServers: readonly string[] = ['Bandit', 'Plug.Cowboy', 'Plug.Ada
 /** Macros of endpoints, routers and sockets that pass a request on to a module, which may pass it on again. */
 export const forwarding: readonly string[] = ['plug', 'forward', 'socket'];
 
+/** Matches the plugs and hooks of libraries that keep no record of a request. Phoenix's own function plugs are in lower case. */
+export const statelessPlugs =
+  /^(?:(?:Plug|Phoenix|Sentry|PromEx|Corsica|CORSPlug|RemoteIp|Tidewave|Absinthe|Guardian)(?:\.|$)|accepts$|match$|dispatch$|action$|scrub_params$|protect_from_forgery$|fetch_(?:session|cookies|query_params|flash|live_flash)$|put_(?:\w*layout|view|secure_browser_headers)$)/;
+
 /** The behaviour of LiveComponents, which any LiveView may render. */
 export const liveComponent = 'Phoenix.LiveComponent';
 

@@ -74,7 +74,7 @@ export default {
 /** Whether the step writes nothing but this update, and those that overlap it, as in a transfer. One edit covers these. */
 function isOnlyWrite(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
   const own = updatesOverlapping(update, all).flatMap(({ read, write }) => [read.call, write.call]);
-  return writesOf(stepAround(code, [update.write.call, file], own)).length === 0;
+  return writesOf(stepAround(code, [update.write.call, file], [], own)).length === 0;
 }
 
 const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';

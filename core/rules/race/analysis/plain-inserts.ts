@@ -5,7 +5,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { branchEndsOf, definitionOf, directDefinitionsOf, resultsOf } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, keywordValue } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, keywordValue, labelOf } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { changesetSteps, isMulti } from '../../../libraries/ecto';
 import { isOneOf } from '../../../text/one-of';
@@ -82,9 +82,9 @@ function buildsOnlyNewRows(code: Code, file: FileFacts, row: Expr | undefined): 
   return always(row, { file }, isNew);
 }
 
-const associationsIn = ({ exprs }: FileFacts) =>
+export const associationsIn = ({ exprs }: FileFacts) =>
   exprs.flatMap((e) =>
     e.kind === 'call' && /^(?:belongs_to|has_one|has_many|many_to_many)$/.test(e.name) && e.args[0]?.kind === 'atom'
-      ? { macro: e.name, name: e.args[0].value }
+      ? { macro: e.name, name: e.args[0].value, schema: e.args[1] && labelOf(e.args[1]) }
       : [],
   );

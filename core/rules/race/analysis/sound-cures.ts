@@ -22,7 +22,7 @@ export interface RowSum {
 
 /** `all` includes `inc:` and a reload. `lock` is a lock on the read that is already there. */
 export function soundCuresOf(code: Code, file: FileFacts, sum: RowSum): 'all' | 'lock' | 'none' {
-  const step = stepAround(code, [sum.update, file]);
+  const step = stepAround(code, [sum.update, file], sum.fields);
   if (step.effects.some(({ kind }) => kind === 'unknown')) return 'none';
   if (writesOnlySum(code, file, sum, step) && !isDecidedByOlderSum(code, sum, step)) return 'all';
   return sum.read && readsOnlyRow(file, sum.read, step) && otherwiseInserts(step) ? 'lock' : 'none';

@@ -1,4 +1,4 @@
-/** Tests that a lost update gets an edit only if its callers, and what its inserts write, are known. */
+/** Tests that a lost update gets an edit only if its callers, their plugs and hooks, and what its inserts write are known. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { findingsOf, moduleFile } from '../../../support/variations';
@@ -25,10 +25,11 @@ const line = moduleFile(
   def redeeming(line, voucher), do: line |> change() |> put_assoc(:voucher, change(voucher, used: true))`,
 );
 
-function check(name: string, hasEdit: boolean, callers: readonly string[]): void {
-  const isOffered = (code: string): boolean => {
-    const findings = findingsOf('repo-read-modify-write', { ...wallets, ...line, ...moduleFile('Depot.Hook', code) });
-    assert.equal(findings.length, 1, code);
+function check(name: string, hasEdit: boolean, callers: readonly (string | Record<string, string>)[]): void {
+  const isOffered = (code: string | Record<string, string>): boolean => {
+    const files = typeof code === 'string' ? moduleFile('Depot.Hook', code) : code;
+    const findings = findingsOf('repo-read-modify-write', { ...wallets, ...line, ...files });
+    assert.equal(findings.length, 1, JSON.stringify(code));
     return findings[0]?.suggestions?.().some((suggestion) => suggestion.class !== 'lab') ?? false;
   };
   test(name, () =>
@@ -109,4 +110,91 @@ check('a plain insert keeps the lock', true, [
   inserting('%Line{} |> change(kind: "credit") |> put_assoc(:wallet, wallet) |> Repo.insert!()'),
   inserting('Repo.insert!(%Line{notes: [%Note{text: "paid"}]})'),
   inserting('Ecto.Multi.new() |> Ecto.Multi.insert(:line, fn _ -> Line.changeset(%Line{}, attrs) end) |> Repo.transaction()'),
+]);
+
+check('no edit behind a message or a job, whose sender may have checked', false, [
+  'use GenServer\ndef handle_cast({:credit, id}, state), do: {:noreply, Depot.Wallets.credit(id) && state}',
+  'use Phoenix.LiveView\ndef handle_info({:paid, id}, socket), do: {:noreply, assign(socket, :wallet, Depot.Wallets.credit(id))}',
+  'use Oban.Worker\ndef perform(%{args: %{"id" => id}}), do: Depot.Wallets.credit(id)',
+]);
+
+const refuse = 'conn |> put_session(:return_to, conn.request_path) |> send_resp(409, "") |> halt()';
+const gates = moduleFile(
+  'Depot.Gates',
+  `import Plug.Conn
+  def marks(conn, _), do: if(Repo.get(Depot.Line, conn.params["ref"]), do: ${refuse}, else: Repo.insert!(%Depot.Line{}) && conn)
+  def flags(conn, _), do: assign(conn, :repeated, not :ets.insert_new(:seen, {get_session(conn, :ref)}))
+  def reads_line(conn, _), do: if(Repo.get(Depot.Line, conn.params["ref"]), do: ${refuse}, else: conn)
+  def reads_table(conn, _), do: (Repo.exists?("lines") && halt(conn)) || conn
+  def preloads(conn, _), do: if(Repo.preload(Repo.get(Depot.Token, 1), :lines).lines == [], do: conn, else: ${refuse})
+  def reads_sum(conn, _), do: if(conn.assigns.wallet.balance > 0, do: ${refuse}, else: conn)
+  def reads_token(conn, _), do: if(Repo.get(Depot.Token, conn.params["token"]), do: conn, else: ${refuse})
+  def loads_user(conn, _) do
+    Repo.insert!(%Depot.Token{})
+    assign(conn, :current_user, Repo.get(Depot.Token, get_session(conn, :token)))
+  end
+  def call(conn, options), do: marks(conn, options)
+  def on_mount(_, params, _session, socket), do: if(:ets.insert_new(:seen, {params}), do: {:cont, socket}, else: {:halt, socket})`,
+);
+
+const credit = 'Depot.Wallets.credit(id)';
+const sale = `${credit}\nRepo.insert!(%Depot.Line{})`;
+
+function web({ controller = '', pipeline = '', through = ':api', endpoint = '', session = '[]', used = '', step = credit }) {
+  const isLive = session !== '[]' || controller.startsWith('on_mount');
+  const head = isLive ? 'mount(%{"id" => id}, _session, _socket)' : 'create(_conn, %{"id" => id})';
+  return {
+    ...gates,
+    ...moduleFile('Depot.Token', 'use Ecto.Schema\nschema "tokens" do\nhas_many :lines, Depot.Line\nend'),
+    ...moduleFile('Depot.Web', `defmacro __using__(_) do\nquote do\n${used}\nend\nend`),
+    ...moduleFile('Depot.Web.Pay', `use Depot.Web, :controller\nimport Depot.Gates\n${controller}\ndef ${head} do\n${step}\nend`),
+    ...moduleFile('Depot.Web.Endpoint', `use Phoenix.Endpoint\nplug Plug.Parsers\n${endpoint}\nplug Depot.Web.Router`),
+    ...moduleFile(
+      'Depot.Web.Router',
+      `use Phoenix.Router
+      import Depot.Gates
+      pipeline :api do
+        plug :accepts, ["json"]
+        ${pipeline}
+      end
+      pipeline :other do
+        plug :marks
+      end
+      scope "/", Depot.Web do
+        pipe_through ${through}
+        live_session :all, on_mount: ${session} do
+          ${isLive ? 'live "/pay", Pay' : 'post "/pay", Pay, :create'}
+        end
+      end
+      scope "/other", Depot.Web do
+        pipe_through :other
+        post "/", Other, :create
+      end`,
+    ),
+  };
+}
+
+check('no edit behind a plug or a hook that may let the step through once', false, [
+  web({ controller: 'plug :marks when action == :create' }),
+  web({ controller: 'plug :flags' }),
+  web({ controller: 'plug :reads_sum' }),
+  web({ controller: 'on_mount Depot.Gates' }),
+  web({ pipeline: 'plug Depot.Gates' }),
+  web({ pipeline: 'plug OneAndDone.Plug' }),
+  web({ pipeline: 'plug :reads_line', step: sale }),
+  web({ pipeline: 'plug :reads_table', step: sale }),
+  web({ pipeline: 'plug :preloads', step: sale }),
+  web({ through: '[:api, :other]' }),
+  web({ through: '[:api, :marks]' }),
+  web({ endpoint: 'plug Depot.Gates' }),
+  web({ session: '[{Depot.Gates, :once}]' }),
+  web({ used: 'plug Depot.Gates' }),
+]);
+
+check('a plug that tests no record of the step keeps the edit', true, [
+  web({}),
+  web({ pipeline: 'plug :reads_line' }),
+  web({ pipeline: 'plug :reads_token', step: sale }),
+  web({ pipeline: 'plug :loads_user', step: sale }),
+  web({ used: 'import Plug.Conn' }),
 ]);

@@ -6,17 +6,19 @@ defmodule Gifts.Blocklist.Copy do
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @spec all() :: [integer]
-  def all, do: GenServer.call(__MODULE__, :all)
+  def all, do: :ets.select(__MODULE__, [{{:"$1"}, [], [:"$1"]}])
 
   @impl true
   def init(nil) do
     Phoenix.PubSub.subscribe(Gifts.PubSub, "blocks")
-    {:ok, MapSet.new(Gifts.Blocklist.stored())}
+    :ets.new(__MODULE__, [:named_table, :ordered_set])
+    :ets.insert(__MODULE__, Enum.map(Gifts.Blocklist.stored(), &{&1}))
+    {:ok, nil}
   end
 
   @impl true
-  def handle_call(:all, _from, ids), do: {:reply, Enum.sort(ids), ids}
-
-  @impl true
-  def handle_info({:blocked, id}, ids), do: {:noreply, MapSet.put(ids, id)}
+  def handle_info({:blocked, id}, nil) do
+    :ets.insert(__MODULE__, {id})
+    {:noreply, nil}
+  end
 end
