@@ -39,7 +39,7 @@ test('the npm tarball installs offline, and lints through npx', async (t) => {
     'docs/editors.md',
     'docs/lab/race.md',
     'docs/rules/clock-wall-elapsed.md',
-    'docs/upgrading/older.md',
+    'docs/upgrading.md',
     'LICENSE',
     'README.md',
   ])

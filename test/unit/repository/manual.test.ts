@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 
 const pagesIn = (folder: string) => readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? `${folder}/${name}` : []));
-const folders = ['docs', 'docs/lab', 'docs/upgrading', 'docs/contributing', 'docs/rules'];
+const folders = ['docs', 'docs/lab', 'docs/contributing', 'docs/rules'];
 const pages = ['README.md', 'CHANGELOG.md', ...folders.flatMap(pagesIn)];
 const proseOf = (page: string) => readFileSync(page, 'utf8').replace(/^ *(`{3,})[\s\S]*?^ *\1$/gm, '');
 const linksOf = (page: string) =>
