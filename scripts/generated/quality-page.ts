@@ -20,10 +20,5 @@ export function qualityPage(): string {
 
 const rowsWith = (rows: readonly TsvRow[], column: string, value: string) => rows.filter((one) => one[column] === value);
 
-function verdictCells(rows: readonly TsvRow[]): string {
-  const shares = verdicts.map((verdict) => {
-    const count = rowsWith(rows, 'verdict', verdict).length;
-    return `${count} (${Math.round((count / Math.max(rows.length, 1)) * 100)} %)`;
-  });
-  return [rows.length, ...shares].join(' | ');
-}
+const verdictCells = (rows: readonly TsvRow[]): string =>
+  [rows.length, ...verdicts.map((verdict) => rowsWith(rows, 'verdict', verdict).length)].join(' | ');

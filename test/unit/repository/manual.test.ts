@@ -70,19 +70,26 @@ test('prose wraps at 120 columns, not counting the targets of links', () => {
 
 test('the README and the extension’s page have the figures of the quality page', () => {
   const quality = proseOf('docs/rules/quality.md');
-  const cellsIn = (label: string) =>
-    (quality.split('\n').find((row) => row.startsWith(`| ${label} |`)) ?? assert.fail(label)).split(/ ?\| ?/).slice(2, -1);
-  const [wrong] = /\d+ of \d+(?= errors and warnings were wrong)/.exec(quality) ?? assert.fail();
-  const [edits, , , harmful] = cellsIn('Edits');
-  const [, runs, right] = cellsIn('Raft or a cart in ten applications');
-  const [faulty] = /\d+ of \d+(?= were\s+faulty)/.exec(quality) ?? assert.fail();
+  const rowsIn = (section: string) =>
+    (quality.split(/^## /m).find((text) => text.startsWith(`${section}\n`)) ?? assert.fail(section))
+      .split('\n')
+      .filter((line) => line.startsWith('| '))
+      .slice(2)
+      .map((row) => row.split(/ ?\| ?/).slice(1, -1));
+  const sum = (rows: string[][], column: number) => rows.reduce((total, cells) => total + Number(cells[column]), 0);
+  const warnings = rowsIn('Precision').filter((cells) => cells[2] === 'Errors and warnings');
+  const right = `${sum(warnings, 4)} of ${sum(warnings, 3)}`;
+  const edits = rowsIn('Fixes and suggestions');
+  const designs = rowsIn('The wizard in an application').filter(([sample]) => sample?.startsWith('Raft or a cart'));
   const figures = [...proseOf('README.md').matchAll(/\[(\d+ of \d+)\]\(docs\/rules\/quality\.md#([\w-]+)\)/g)];
   assert.deepEqual(Object.fromEntries(figures.map(([, figure, section]) => [section, figure])), {
-    precision: wrong,
-    recall: cellsIn('Public bugs of all blind samples').at(-1),
-    'fixes-and-suggestions': `${harmful} of ${edits}`,
-    'generated-code': faulty,
-    'the-wizard-in-an-application': `${Number(runs) - Number(right)} of ${runs}`,
+    precision: right,
+    recall: rowsIn('Recall')
+      .find(([bugs]) => bugs === 'Public bugs of all blind samples')
+      ?.at(-1),
+    'fixes-and-suggestions': `${sum(edits, 5)} of ${sum(edits, 2)}`,
+    'generated-code': /\d+ of \d+(?= had a defect)/.exec(quality)?.[0],
+    'the-wizard-in-an-application': `${sum(designs, 4) + sum(designs, 5)} of ${sum(designs, 2)}`,
   });
-  assert.ok(proseOf('client/extension-page.md').includes(wrong), wrong);
+  assert.ok(proseOf('client/extension-page.md').includes(right), right);
 });
