@@ -164,7 +164,7 @@ mix deps.get
 mix netsplit drill test/netsplit/inventory.drill.exs
 \`\`\`
 
-Most code that keeps state or roles in the cluster comes with a [drill file](lab/drill.md), which checks what the design promises. Code whose guarantee comes from a database has none. To drill \`:ra\`, Khepri or Mnesia, \`MIX_ENV\` must be \`dev\` or \`test\`: in those environments, the drill's nodes become the store's members.
+Most code that keeps state or roles in the cluster comes with a [drill file](lab/drill.md), which checks what the design promises. Code whose guarantee comes from a database has none. To drill \`:ra\`, Khepri or Mnesia, \`MIX_ENV\` must be \`dev\` or \`test\`: in those environments, the drill's nodes become the store's members. A drill that uses a store such as Redis needs [\`--allow-host\`](lab/README.md#allow-or-ignore-a-host).
 
 ### Test it on real nodes
 
