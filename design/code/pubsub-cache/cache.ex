@@ -45,10 +45,12 @@ defmodule MyApp.Thing do
     end
   end
 
-  @doc "Stores a value. Call it outside of any transaction: before the commit, nodes load the old one."
+  @doc "Stores a value. It raises inside a transaction."
   @spec put(key, term) :: :ok | {:error, term}
   def put(key, value) when key != nil do
     key = to_string(key)
+    # Before the commit, nodes would cache the old value, or one that is then rolled back.
+    if Repo.in_transaction?(), do: raise(ArgumentError, "store #{key} after the commit")
     Repo.query!(@put, [key, value])
     :ets.delete(__MODULE__, key)
     announce(@topic, {:changed, key})

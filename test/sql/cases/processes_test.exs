@@ -66,6 +66,12 @@ defmodule ProcessesTest do
       assert Cache.get(1) == 2
     end
 
+    test "a transaction can read a value, but not store one that it may roll back" do
+      store = fn -> Cache.put(:key, 1) end
+      assert_raise ArgumentError, ~r/after the commit/, fn -> in_transaction(store) end
+      assert in_transaction(fn -> Cache.get(:key) end) == nil
+    end
+
     test "an expired copy is served while the database is away" do
       sql(~s|INSERT INTO "default" VALUES ('key', '1')|)
       assert Cache.get(:key) == 1
