@@ -109,7 +109,7 @@ describe('generated code at runtime', { concurrency: 2 }, () => {
     passesOnRa(23, supportFile('code/inputs_test.exs')),
   );
 
-  test('ids, tokens, scores, keys and sessions work without a database', () => passes(7, supportFile('code/kinds_test.exs')));
+  test('ids, tokens, scores, keys and sessions work without a database', () => passes(8, supportFile('code/kinds_test.exs')));
 
   test('processes for each id or key start on their first call, on the right node', () => passes(7, supportFile('code/keys_test.exs')));
 

@@ -23,8 +23,8 @@ defmodule MyApp.Thing do
     if pid = newest(id), do: GenServer.call(pid, request), else: {:error, :offline}
   catch
     :exit, {:noproc, _call} -> {:error, :offline}
-    :exit, {{:nodedown, _node}, _call} -> {:error, :unknown}
-    :exit, {:timeout, _call} -> {:error, :unknown}
+    # A timeout, a lost node, or a connection that closes during the call.
+    :exit, _reason -> {:error, :unknown}
   end
 
   @doc "Makes the calling process the one for this id."

@@ -23,6 +23,16 @@ defmodule KindsTest do
     assert %{status: {:failed, _reason}} = MyApp.LogOther.handle_message(:default, message, nil)
   end
 
+  test "the caller survives a connection that closes during its call" do
+    for reason <- [:normal, {:shutdown, :closed}] do
+      connection = spawn(fn -> receive do: (_call -> exit(reason)) end)
+      # The members of the stub of `:syn`.
+      Process.put(:unknown, [{connection, 0}])
+      assert MyApp.SynPinned.call("device", :ping) == {:error, :unknown}
+      assert MyApp.SynPinned.call("device", :ping) == {:error, :offline}
+    end
+  end
+
   test "UUIDs differ, and have version 7" do
     ids = for _ <- 1..1_000, uniq: true, do: MyApp.IdsNoDatabase.next()
     assert length(ids) == 1_000
