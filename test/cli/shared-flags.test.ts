@@ -105,6 +105,25 @@ test('an output flag replaces a tracked file only if it is its own earlier outpu
   }
 });
 
+test('--output-file replaces a tracked report of each format, but no other tracked file', async (t) => {
+  const cwd = repository(t);
+  const own = { 'README.md': '# Shop\n\n## Netsplit\n', 'renovate.json': '{}', 'known.json': '{ "version": 1, "findings": {} }' };
+  write(cwd, { ...own, 'clean/a.ex': '' });
+  const plain: readonly string[] = ['pretty', 'concise', 'github'];
+  const reportsOf = (folder: string) =>
+    `${folder} ${formatNames.map((name) => `--output-file ${name}:${folder}-${name}.${plain.includes(name) ? 'txt' : 'report'}`).join(' ')}`;
+  const checkBoth = async () => [(await run('check', reportsOf('app'), cwd)).status, (await run('check', reportsOf('clean'), cwd)).status];
+  assert.deepEqual(await checkBoth(), [1, 0]);
+  rmSync(path.join(cwd, '.git'), { recursive: true });
+  git(cwd, 'init', '-q');
+  git(cwd, 'add', '.');
+  assert.deepEqual(await checkBoth(), [1, 0]);
+  for (const [file, text] of Object.entries(own)) {
+    assert.match((await run('check', `app --output-file json:${file}`, cwd)).stderr, /is source or settings/, file);
+    assert.equal(read(cwd, file), text);
+  }
+});
+
 const reports = [
   { name: 'check', args: '--project app --no-cache', rule: 'clock-wall-elapsed', place: 'app/lib/elapsed.ex:5:5' },
   { name: 'doctor', args: '--project app app.log', rule: 'short-name-dials-long', place: 'app.log:2:1' },

@@ -26,17 +26,20 @@ const projectFilePatterns: readonly RegExp[] = [
 
 const isProjectFile = (file: string): boolean => projectFilePatterns.some((pattern) => pattern.test(path.basename(file)));
 
-/** Matches what a flag has written earlier, even with a merge conflict in it. `--output-file` cannot be taken for a switch. */
+/** Matches what a flag has written earlier, even with a merge conflict in it. */
 const earlierOutputByFlag: Readonly<Record<string, RegExp>> = {
   history: /"netsplit-drill-history"/,
   html: /Content-Security-Policy"\s+content="default-src 'none';/,
   'write-baseline': /"findings"\s*:/,
+  'output-file': /"findings":.+"summary":|^\{"rule":|"check_name":|^\[\]$|"name": "netsplit"|name="netsplit"|^## Netsplit\s/s,
 };
 
 /** Whether git tracks the file, and it holds something that the flag did not write, as README.md does. */
 function isOtherTrackedFile(flag: string, file: string): boolean {
+  // A report in plain text has no mark to recognise it by.
+  if (flag === 'output-file' && /\.(?:txt|log)$/i.test(file)) return false;
   const text = tryOrUndefined(() => statSync(file).isFile() && readFileSync(file, 'utf8').trim());
-  if (!text || earlierOutputByFlag[flag]?.test(text) !== false) return false;
+  if (!text || earlierOutputByFlag[flag]?.test(text)) return false;
   const listing = ['ls-files', '--', `:(literal)${path.basename(file)}`];
   return Boolean(tryOrUndefined(() => gitStdout(path.dirname(file), `--${flag}`, listing))?.length);
 }
