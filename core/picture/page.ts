@@ -46,7 +46,7 @@ export function verdictOf({ status, failures, scenarios, isExplored, stopped }: 
     failed: `${describeFindingCounts(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
     survived: `The nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
-    inconclusive: `Inconclusive: ${escapeXml(reason.split('\n')[0] ?? '')}`,
+    inconclusive: `Inconclusive: ${proseToHtml(reason.split('\n')[0] ?? '')}`,
     'not-run': 'Not run',
   }[status];
 }

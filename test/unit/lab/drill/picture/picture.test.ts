@@ -268,3 +268,8 @@ test('a failed change is drawn for its duration, and a failed read until it succ
     '6000-7000 raises all() fails',
   ]);
 });
+
+test('the reason of an inconclusive drill shows code as code, and markup as text', () => {
+  const picture = { ...draw(twoLeaders()), status: 'inconclusive', failures: [], stopped: '`<b>` raised.' } as const;
+  assert.match(htmlOf([picture]), /Inconclusive: <code>&lt;b&gt;<\/code> raised\./);
+});
