@@ -12,7 +12,7 @@ function isBelow(id: number, ancestor: number): boolean {
   return false;
 }
 
-function commandOf(id: number): readonly string[] {
+export function commandOf(id: number): readonly string[] {
   return read(`/proc/${id}/cmdline`).split('\0');
 }
 

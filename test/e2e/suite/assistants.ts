@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, suiteTeardown, test } from 'mocha';
 import { ConfigurationTarget, commands, LanguageModelTextPart, lm, workspace } from 'vscode';
+import { commandOf, serverProcesses } from '../host/processes';
 import { closeAll, open, remove, until } from './editor';
 import { votes } from './texts';
 
@@ -27,11 +28,16 @@ suite('Assistants', () => {
     assert.match(text, /^lib\/for_the_assistant\.ex:\d+: error\[/);
   });
 
-  test('the race tool appears only after mcp.allowRun is set in the user settings', async () => {
+  test('only the user settings give the assistant the race tool, and allow it a host', async () => {
     const hasRace = () => lm.tools.some(({ name }) => name.startsWith('mcp_netsplit') && name.endsWith('_race'));
     const allow = async (value: true | undefined, target: ConfigurationTarget) =>
       workspace.getConfiguration().update('netsplit.mcp.allowRun', value, target);
+    const setHosts = async (user?: string[], ofWorkspace?: string[]) => {
+      await workspace.getConfiguration().update('netsplit.lab.allowHosts', user, ConfigurationTarget.Global);
+      await workspace.getConfiguration().update('netsplit.lab.allowHosts', ofWorkspace, ConfigurationTarget.Workspace);
+    };
     assert.ok(!hasRace());
+    await setHosts(['user.invalid'], ['workspace.invalid']);
     await assert.rejects(allow(true, ConfigurationTarget.Workspace), /only into User settings/);
     await allow(true, ConfigurationTarget.Global);
     try {
@@ -43,8 +49,11 @@ suite('Assistants', () => {
         (found) => found,
         'the tool race',
       );
+      const words = serverProcesses(process.pid).flatMap(commandOf);
+      assert.deepEqual([...new Set(words.filter((word) => word.startsWith('--allow-host')))], ['--allow-host=user.invalid']);
     } finally {
       await allow(undefined, ConfigurationTarget.Global);
+      await setHosts();
     }
   });
 });
