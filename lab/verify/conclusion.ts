@@ -21,9 +21,11 @@ export function describeWhatRan({ checks, tests }: VersionResults, fixed: readon
 
 const maxNamedTests = 3;
 
-/** Returns e.g. `ShopTest test pays fails`, or undefined if no test failed in every run. */
-export function describeFailedTests({ tests }: VersionResults): string | undefined {
+/** Returns e.g. `ShopTest test pays fails`, or undefined if no test failed in every run. New failures come first. */
+export function describeFailedTests(before: VersionResults, { tests }: VersionResults): string | undefined {
+  const old = new Set(before.tests?.results.flatMap(({ id, passed }) => (passed ? [] : id)));
   const failed = tests?.results.flatMap(({ id, passed }) => (passed || tests.flaky?.includes(id) ? [] : id)) ?? [];
+  failed.sort((a, b) => Number(old.has(a)) - Number(old.has(b)));
   if (failed.length === 0) return undefined;
   const more = failed.length > maxNamedTests ? [countWithNoun(failed.length - maxNamedTests, 'more test')] : [];
   return `${joinWithAnd([...failed.slice(0, maxNamedTests), ...more])} ${failed.length === 1 ? 'fails' : 'fail'}`;

@@ -64,7 +64,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     conclusion,
     reasons,
   });
-  const failedTests = describeFailedTests(after);
+  const failedTests = describeFailedTests(before, after);
   const named = failedTests ? ` (${failedTests})` : '';
   if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does${named}.`);
   if (has('not-fixed')) return conclude('not-fixed', `Not fixed: it still fails${named}.`);

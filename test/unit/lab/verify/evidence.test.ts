@@ -118,6 +118,8 @@ test('a verdict names the tests that failed', () => {
   assert.match(judgeTests(suite(mixed), suite({ buys: false, broken: false })).conclusion, /^Worse.+Shop buys and Shop broken fail\)\.$/);
   const many = suite({ ok: true, a: false, b: false, c: false, d: false, e: false });
   assert.match(judgeTests(many, many).conclusion, /^Fixed.+, but Shop a, Shop b, Shop c and 2 more tests fail\.$/);
+  const broken = suite({ a: false, b: false, c: false, d: false, e: false, ok: false });
+  assert.match(judgeTests(many, broken).conclusion, /^Worse.+\(Shop ok, Shop a, Shop b and 3 more tests fail\)\.$/);
 });
 
 test('a fix does not credit scenarios that checked none of the code', () => {
