@@ -4,6 +4,7 @@ import { defineSearch, wholeTextQuestion } from '../analysis/sources/file-querie
 import type { Recorder, Sources } from '../analysis/sources/source-file';
 import { overlaySources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
+import { onceFor } from '../elixir/facts';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { dnsCluster } from '../libraries/discovery';
 import { packageOf } from '../libraries/functions';
@@ -25,7 +26,7 @@ import { isStrategyReplaced } from './topologies';
 export interface ProjectInput {
   /** The project directory, in the host's notation. */
   readonly root: string;
-  /** The files that are not Elixir, by path relative to the root: see `isProjectFile`. */
+  /** The files that are not Elixir, by path relative to the root: see `isProjectFile`. The map must never change. */
   readonly texts: ReadonlyMap<string, string>;
   /** The project's Elixir files. */
   readonly sources: Sources;
@@ -38,11 +39,14 @@ export function buildProject(input: ProjectInput): ProjectFacts {
   return Object.assign(answer, { read });
 }
 
+/** An edit of an Elixir file keeps this array, and so the launches that were computed from it. */
+const deploymentFilesIn = onceFor((texts: ProjectInput['texts'], recorder: Recorder | undefined): readonly TextFile[] =>
+  [...texts].sort((a, b) => compareCodeUnits(a[0], b[0])).flatMap(([path, text]) => textFileOf(path, text, recorder) ?? []),
+);
+
 function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const { sources } = input;
-  const deploymentFiles = [...input.texts]
-    .sort((a, b) => compareCodeUnits(a[0], b[0]))
-    .flatMap(([path, text]) => textFileOf(path, text, input.recorder) ?? []);
+  const deploymentFiles = deploymentFilesIn(input.texts, input.recorder);
   const texts = deploymentFiles.filter(({ path }) => !path.startsWith('../'));
   const mixes = mixFiles(sources);
   const own = mixes.find((m) => m.directory === '')?.mix;

@@ -24,7 +24,7 @@ interface Project {
   readonly files: Map<string, string>;
   /** The Elixir files among `files`; `manifests` has the rest. */
   sources: Sources;
-  readonly manifests: Map<string, string>;
+  manifests: ReadonlyMap<string, string>;
   /** Paths whose text may have changed. */
   readonly stale: Set<string>;
   /** The last directory scan. Undefined before the first, and whenever the set of files may have changed. */
@@ -251,18 +251,18 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
 
 const isSourceOrManifest = (path: string): boolean => isElixir(path) || isProjectFile(path) || isTemplate(path);
 
+/** Whether a file of a project belongs to its `sources`. */
+const isSource = (path: string): boolean => manifestKindOf(path) === undefined && !isSiblingMixFile(path) && !isTemplate(path);
+
 /** Updates the project's texts. An undefined text removes the file. */
 function applyFileChanges(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
-  const elixir = new Map(
-    [...changes].filter(([path]) => manifestKindOf(path) === undefined && !isSiblingMixFile(path) && !isTemplate(path)),
-  );
+  const elixir = new Map([...changes].filter(([path]) => isSource(path)));
   for (const [path, text] of changes) {
-    for (const texts of elixir.has(path) ? [project.files] : [project.files, project.manifests]) {
-      if (text === undefined) texts.delete(path);
-      else texts.set(path, text);
-    }
+    if (text === undefined) project.files.delete(path);
+    else project.files.set(path, text);
   }
+  if (elixir.size < changes.size) project.manifests = new Map([...project.files].filter(([path]) => !isSource(path)));
   project.sources = project.sources.with(elixir);
   project.whole = undefined;
 }

@@ -17,6 +17,8 @@ import { cachedReview } from './review';
 export interface CachedPass {
   /** Call `Projects.factsOf` first. Returns undefined if the project is too large, or the pass does not have this text of the file. */
   lint(settings: FileSettings, text: string): LintedFile | undefined;
+  /** Returns a file's text if the pass has found its whole project on disk as last read. Call `Projects.factsOf` first. */
+  savedTextOf(settings: FileSettings): string | undefined;
   problemOf(settings: FileSettings, text: string, quickly?: boolean): ReadProblem | undefined;
   /** Returns the project as the pass sees it. Call `Projects.factsOf` first. */
   factsOf(root: string): ProjectFacts;
@@ -58,6 +60,11 @@ export function createCachedPasses(rules: readonly Rule[], projects: Projects, s
         if (root !== undefined && projects.isTooLarge(root)) return undefined;
         const project = projectAt(root);
         return root === undefined || project.frozen?.textOf(root, path) === text ? lintCached(project, settings, text, byId) : undefined;
+      },
+      savedTextOf({ root, path }) {
+        if (root === undefined || projects.isTooLarge(root)) return undefined;
+        const { isDraft, frozen } = projectAt(root);
+        return isDraft ? undefined : frozen?.textOf(root, path);
       },
       problemOf(settings, text, quickly) {
         const { cache, linter } = projectAt(settings.root);

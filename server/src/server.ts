@@ -174,7 +174,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     projectStatusOf: (root): Promise<ProjectStatus | undefined> => diagnostics.workspace.statusOf(root),
     log,
   });
-  const { diagnose, lintInPass, toDiagnostics } = answers;
+  const { diagnose, linterInPass, toDiagnostics } = answers;
   const startPass = place.createCachedPasses?.(rules, projects);
   const diagnostics = createDiagnosticsService({
     connection,
@@ -182,7 +182,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     documents,
     files,
     diagnose,
-    lintInPass,
+    linterInPass,
     toDiagnostics,
     linting,
     log,

@@ -9,6 +9,7 @@ import { startEditor, uriOf } from '../lsp/editor';
 import { problemsOf } from '../lsp/problems';
 import { nodeIpcOf } from '../lsp/transports';
 import { type After, copyOf, cpuSecondsOf, median, megabytesOf, timed } from './editor-server';
+import { reportRatio } from './ratio';
 
 const [bursts, keysPerBurst, keyIntervalMs] = [5, 5, 150];
 /** Longer than the server's pause, so that each burst of keystrokes meets a running scan. */
@@ -37,7 +38,7 @@ export async function measureProject(application: string): Promise<void> {
     const firstCpu = first.cpu();
     const second = await start(cache);
     await second.scanned();
-    report('a second start / the first, CPU', second.cpu(), firstCpu, 's', 0.4);
+    reportRatio('a second start / the first, CPU', second.cpu(), firstCpu, 's', 0.4);
     assert.deepEqual(second.problems.all(), first.problems.all());
     await second.editor.shutdown();
 
@@ -46,7 +47,7 @@ export async function measureProject(application: string): Promise<void> {
     await cold.editor.shutdown();
 
     const once = [await first.cpuOfSaves(1), await first.cpuOfSaves(1), await first.cpuOfSaves(1)];
-    report('20 saves a second apart / one, CPU', await first.cpuOfSaves(20), median(once), 's', 3);
+    reportRatio('20 saves a second apart / one, CPU', await first.cpuOfSaves(20), median(once), 's', 3);
 
     const memory: number[] = [];
     for (let round = 0; round < rescans; round++) {
@@ -54,7 +55,7 @@ export async function measureProject(application: string): Promise<void> {
       memory.push(megabytesOf(first.editor.server.pid, 'VmRSS'));
     }
     const third = rescans / 3;
-    report(
+    reportRatio(
       `memory in the last / the second third of ${rescans} rescans`,
       median(memory.slice(-third)),
       median(memory.slice(third, -third)),
@@ -136,13 +137,6 @@ async function measureKeystrokes(scanning: Window, idle: Window): Promise<void> 
   await scan;
   if (pairs.length === 0) return console.log('The first scan ended before the first keystroke.');
   const medians = (of: typeof pairs) => [median(of.map(({ during }) => during)), median(of.map(({ alone }) => alone))] as const;
-  report(`a keystroke in the first scan / idle, median of ${pairs.length}`, ...medians(pairs), 'ms', 2);
-  report('  only the keystrokes that interrupt the scan', ...medians(pairs.filter(({ key }) => key === 0)), 'ms');
-}
-
-function report(what: string, value: number, base: number, unit: string, limit = Number.POSITIVE_INFINITY): void {
-  const [ratio, digits] = [value / base, unit === 's' ? 2 : 0];
-  const verdict = Number.isFinite(limit) ? `, ${ratio > limit ? 'OVER' : 'within'} the limit of ${limit}` : '';
-  console.log(`${what}: ${value.toFixed(digits)} / ${base.toFixed(digits)} ${unit} = ${ratio.toFixed(2)}${verdict}`);
-  if (ratio > limit) process.exitCode = 1;
+  reportRatio(`a keystroke in the first scan / idle, median of ${pairs.length}`, ...medians(pairs), 'ms', 2);
+  reportRatio('  only the keystrokes that interrupt the scan', ...medians(pairs.filter(({ key }) => key === 0)), 'ms');
 }

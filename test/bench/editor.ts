@@ -1,6 +1,7 @@
-// npm run bench -- editor [--only keystroke|project|save] [--against BUILT_CHECKOUT] [--edits N] [PATH…]
+// npm run bench -- editor [--only keystroke|project|save|hover] [--against BUILT_CHECKOUT] [--edits N] [PATH…]
 // Compares the time from a keystroke to diagnostics with the time to parse the edited file. The project has 10,000 files, made of copies of
-// one application. Then measures the application itself: see `editor-project.ts` and `editor-saves.ts`.
+// one application. Then measures the application itself: see `editor-project.ts`, `editor-saves.ts` and
+// `editor-hovers.ts`.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { loadParser } from '../../core/elixir/parser';
 import { type Editor, startEditor, uriOf } from '../lsp/editor';
 import { stdio } from '../lsp/transports';
 import { cacheClearingSource, inTransaction } from '../support/cross-file';
+import { measureHovers } from './editor-hovers';
 import { measureProject } from './editor-project';
 import { measureSaves } from './editor-saves';
 import { median, timed } from './editor-server';
@@ -115,7 +117,10 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { only: { type: 'string' }, against: { type: 'string' }, edits: { type: 'string', default: '1000' } },
 });
-assert.ok([undefined, 'keystroke', 'project', 'save'].includes(values.only), '--only takes `keystroke`, `project` or `save`.');
+assert.ok(
+  [undefined, 'keystroke', 'project', 'save', 'hover'].includes(values.only),
+  '--only takes `keystroke`, `project`, `save` or `hover`.',
+);
 assert.match(values.edits, /^\d+$/, '--edits takes a number.');
 const applications = positionals.length > 0 ? positionals : ['examples/inventory'];
 const isWanted = (part: string): boolean => (values.only ?? part) === part;
@@ -123,4 +128,5 @@ if (isWanted('keystroke')) await measureKeystrokes(applications);
 for (const application of applications) {
   if (isWanted('project')) await measureProject(application);
   if (isWanted('save')) await measureSaves(application, values.against, Number(values.edits));
+  if (isWanted('hover')) await measureHovers(application);
 }

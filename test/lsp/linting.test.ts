@@ -19,7 +19,7 @@ test('a rule that throws is logged by name once per file, and the other rules st
   });
   const all = [broken, ...rules];
   const log: string[] = [];
-  const { linterAt } = createLintService({
+  const { linterFor, documentSettingsOf } = createLintService({
     rules: all,
     workspace: createWorkspace({ files: noFiles, folders: () => [], extract: await createExtractor(), rules: all }),
     settingsOf: async () => parseSettings(undefined),
@@ -28,7 +28,7 @@ test('a rule that throws is logged by name once per file, and the other rules st
     log: (message) => void log.push(message),
   });
   for (const uri of ['untitled:a', 'untitled:b']) {
-    const lintText = (await linterAt(uri)) ?? assert.fail();
+    const lintText = (await linterFor(await documentSettingsOf(uri)))?.lint ?? assert.fail();
     for (const text of [election, `${election}\n`]) {
       const { findings } = lintText(text).result;
       assert.deepEqual(

@@ -139,9 +139,15 @@ test('an election’s hover has the reason and the fix, and its preview has the 
 });
 
 test('a suggestion is formatted for the line length in .formatter.exs', async (t) => {
-  const { editor, uri, actionsOn } = await openDocument(t, counter, pullCapabilities, {
+  const { editor, folder, uri, actionsOn } = await openDocument(t, counter, pullCapabilities, {
     '.formatter.exs': '[\n  # line_length: 200,\n  line_length: 60\n]\n',
   });
+  const editsNow = async () => JSON.stringify((await actionsOn('Storage.put'))[0]?.edit);
+  const wrapped = await editsNow();
+  const formatter = uriOf(folder, '.formatter.exs');
+  await editor.open(formatter, '[line_length: 200]\n');
+  assert.notEqual(await editsNow(), wrapped);
+  await editor.close(formatter);
   await editor.apply((await actionsOn('Storage.put'))[0]!);
   assert.match(editor.textOf(uri), /case Storage\.compare_and_set\(\n/);
 });

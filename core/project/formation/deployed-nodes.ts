@@ -8,15 +8,15 @@ import type { ProjectFacts } from '../project';
 import type { TextFile } from '../text-files';
 import { runsDevelopmentStage } from './development-stage';
 import type { DiscoverySite } from './discovery-sites';
-import { type Launch, launchesOf } from './launch';
+import { type Launch, launchesOf, unknownPlatform } from './launch';
 import { type DiscoveryDialer, type Node, nodeOf } from './node';
 import { queriesOwnContainers } from './own-nodes';
 import { isDiscoveryEnabled, runsOneOffCommand } from './problem';
 
 export function deployedNodesOf(project: ProjectFacts, launches: readonly Launch[], sites: readonly DiscoverySite[]): readonly Node[] {
   const nodesFor = (some: readonly Launch[]): readonly Node[] => some.filter(isNode).map((launch) => nodeOf(project, launch, sites));
-  const listed = nodesFor(launches.some(isNode) ? launches : launchesOf(project, () => [undefined]));
-  const bare = sites.length > 0 && listed.every(isInCompose) ? nodesFor(launchesOf(project, () => [undefined])) : [];
+  const listed = nodesFor(launches.some(isNode) ? launches : launchesOf(project, unknownPlatform));
+  const bare = sites.length > 0 && listed.every(isInCompose) ? nodesFor(launchesOf(project, unknownPlatform)) : [];
   const hidden = bare.filter((release) => isDeployedElsewhere(release, listed));
   const kept = hidden.length > 0 ? listed.filter((node) => node.container?.isSure || !isForDevelopment(node)) : listed;
   const services = nodesFor(launchesOf(project, composeServicesIn)).filter(

@@ -77,7 +77,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   );
   const leftOut = skippedDeploymentFiles(
     project.deploymentFiles,
-    [...nodes, ...samples, ...cachedLaunchesOf(project).filter((launch) => !isNode(launch))].flatMap(({ container }) => container ?? []),
+    [...nodes, ...samples, ...launchesOf(project).filter((launch) => !isNode(launch))].flatMap(({ container }) => container ?? []),
   ).filter(({ path }) => !cited.has(path));
   return {
     deployments: nodes.map((node) => ({ ...deploymentOf(node, nodes, locate), ...(leftOut.length > 0 && { leftOut }) })),
@@ -120,8 +120,6 @@ const analysisOf = onceFor((project: ProjectFacts): Analysis => withSeparateBudg
 const analyseWithEditedFile = (file: FileFacts, project: ProjectFacts): Analysis =>
   analyse(project, [...projectDiscoverySites(project).filter(({ path }) => path !== file.path), ...discoverySitesIn(file)]);
 
-export const cachedLaunchesOf = onceFor((project: ProjectFacts) => launchesOf(project));
-
 const sampleLimit = 4;
 
 const sampleNodesOf = (project: ProjectFacts): readonly Node[] =>
@@ -148,7 +146,7 @@ function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): rea
 
 function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis {
   const sites = runningSites(project, all);
-  const nodes = deployedNodesOf(project, cachedLaunchesOf(project), sites);
+  const nodes = deployedNodesOf(project, launchesOf(project), sites);
   const groups = groupBy(nodes, ({ environment, container }) => `${environment} ${container?.platform}`);
   const found = new Map<string, WithAffectedNodes<Problem | ManualCheck>>();
   const isStarted = sites.some(({ topology }) => topology) && startsCluster(project);

@@ -4,6 +4,7 @@
  */
 
 import { firstUpTo } from '../../incremental/caps';
+import { type Memo, memoIn } from '../../incremental/reads';
 import { isOneOf } from '../../text/one-of';
 import { directoryOf } from '../../text/paths';
 import { contains, type Place } from '../../text/positions';
@@ -74,23 +75,53 @@ const ecsVariablePattern = /^ECS_|^AWS_EXECUTION_ENV$/;
 
 type ContainerSearch = (files: readonly TextFile[], names: readonly string[], folder: string) => readonly (OwnContainer | undefined)[];
 
+export const unknownPlatform: ContainerSearch = () => [undefined];
+
 const productionContainersIn: ContainerSearch = (files, names, folder) => {
   const containers = containersIn(files, names, folder);
   return containers.length > 0 ? containers : [undefined];
 };
 
+/** All that launches depend on. */
+interface Deployment extends Pick<ProjectFacts, 'root' | 'deploymentFiles' | 'releases' | 'apps' | 'umbrella'> {
+  readonly hasDistillery: boolean;
+}
+
+interface KnownLaunches {
+  /** The deployment without its files, as JSON. */
+  readonly key: string;
+  readonly deployment: Deployment;
+  readonly bySearch: WeakMap<ContainerSearch, Memo<readonly Launch[]>>;
+}
+
+/** Launches outlive a state of the project, because computing them would otherwise be the largest part of a keystroke. */
+const knownByFiles = new WeakMap<readonly TextFile[], KnownLaunches>();
+
 /** Returns a launch for each container and release. `find` chooses the containers; `undefined` stands for an unknown platform. */
 export function launchesOf(project: ProjectFacts, find: ContainerSearch = productionContainersIn): readonly Launch[] {
-  const { deploymentFiles, releases, apps, root } = project;
+  const { deploymentFiles, root, releases, apps, umbrella, dependencies } = project;
+  const settings = { root, releases, apps, umbrella, hasDistillery: dependencies.has('distillery') };
+  const key = JSON.stringify(settings);
+  let known = knownByFiles.get(deploymentFiles);
+  if (known?.key !== key) {
+    known = { key, deployment: { ...settings, deploymentFiles }, bySearch: new WeakMap() };
+    knownByFiles.set(deploymentFiles, known);
+  }
+  const { deployment, bySearch } = known;
+  return memoIn(bySearch, find, () => computeLaunches(deployment, find));
+}
+
+function computeLaunches(deployment: Deployment, find: ContainerSearch): readonly Launch[] {
+  const { deploymentFiles, releases, apps, root } = deployment;
   const folder = root.slice(root.lastIndexOf('/') + 1);
   const names = [...new Set([...releases, ...apps].map(({ name }) => name))];
   const containers = find(deploymentFiles, names, folder);
   const mentions = createMentionSearch(deploymentFiles);
   return containers.flatMap((container) => {
     const image = imageOf(deploymentFiles, container, [...names, folder]);
-    const chosen = releasesRunBy(project, container, image);
+    const chosen = releasesRunBy(deployment, container, image);
     return (chosen.length > 0 ? firstUpTo(chosen, 20, 'releases') : [undefined]).map((release) => {
-      const launch = (isImageKnown: boolean) => launchOf(project, { release, container, image }, mentions, isImageKnown);
+      const launch = (isImageKnown: boolean) => launchOf(deployment, { release, container, image }, mentions, isImageKnown);
       // A Dockerfile cannot know a node's address. So if the name falls back to loopback, trust that result even without a Dockerfile.
       const assumed = launch(true);
       return image || isLoopback(literalOf(splitAtSign(assumed.start.lookUp('RELEASE_NODE')).host ?? [])) ? assumed : launch(false);
@@ -130,7 +161,7 @@ function createMentionSearch(files: readonly TextFile[]): (word: string) => read
 }
 
 function launchOf(
-  { deploymentFiles: files, releases, umbrella, dependencies }: ProjectFacts,
+  { deploymentFiles: files, releases, umbrella, hasDistillery }: Deployment,
   { release, container, image }: Pick<Launch, 'release' | 'container' | 'image'>,
   mentions: (word: string) => readonly Place[],
   isImageKnown: boolean,
@@ -138,7 +169,7 @@ function launchOf(
   const directoryFor = (each: Release | undefined): string => resolvePath('', each?.templates ?? 'rel');
   // `mix release` reads only `.eex` templates. Count a plain `vm.args` or `env.sh` only with Distillery, if no image runs `mix release`, or
   // if the Dockerfile mentions such a file.
-  const isPlainRead = dependencies.has('distillery') || !image?.facts.release || /vm\.args|env\.sh/.test(image.text);
+  const isPlainRead = hasDistillery || !image?.facts.release || /vm\.args|env\.sh/.test(image.text);
   const template = (name: string): TextFile | undefined =>
     [`${name}.eex`, ...(isPlainRead ? [name] : [])].flatMap((file) =>
       files.filter(({ path }) => path === `${directoryFor(release)}/${file}`),

@@ -9,7 +9,7 @@ import type { TextFile } from '../text-files';
 
 /** Returns the releases that the strongest evidence leaves, or all of them if the files do not tell. */
 export function releasesRunBy(
-  { releases, deploymentFiles }: ProjectFacts,
+  { releases, deploymentFiles }: Pick<ProjectFacts, 'releases' | 'deploymentFiles'>,
   container: Container | undefined,
   image: TextFile | undefined,
 ): readonly Release[] {

@@ -1,6 +1,6 @@
 import { groupBy } from '../../elixir/facts';
 import type { ProjectFinding, Rule } from '../../lint/rule';
-import { cachedLaunchesOf } from '../../project/formation/formation';
+import { launchesOf } from '../../project/formation/launch';
 import { isManifest } from '../../project/manifests';
 import type { OwnContainer } from '../../project/platforms/containers';
 import { type GracePeriod, gracePeriodOf } from '../../project/platforms/lifecycle';
@@ -20,7 +20,7 @@ export default {
   *check() {},
 
   *checkProject(project) {
-    const containers = [...new Set(cachedLaunchesOf(project).flatMap(({ container }) => container ?? []))].filter(isProductionNode);
+    const containers = [...new Set(launchesOf(project).flatMap(({ container }) => container ?? []))].filter(isProductionNode);
     const production = containers.filter(({ environment }) => !/stag|qa|uat|preprod|sandbox|demo|review/.test(environment));
     const deployments = groupBy(
       production.length > 0 ? production : containers,
@@ -65,9 +65,7 @@ interface Workload {
 
 /** Whether a release of the container may include the library that drains. */
 const mayRun = (project: ProjectFacts, container: OwnContainer, drain: Drain): boolean =>
-  cachedLaunchesOf(project).some(
-    (launch) => launch.container === container && !launch.release?.foreignDependencies?.includes(drain.package),
-  );
+  launchesOf(project).some((launch) => launch.container === container && !launch.release?.foreignDependencies?.includes(drain.package));
 
 const secondsAfterPreStop = ({ seconds, sleep }: GracePeriod): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
 

@@ -1,7 +1,7 @@
 import { suggestFix } from '../../lint/edits/code';
 import { withoutOwnPath } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
-import { cachedLaunchesOf } from '../../project/formation/formation';
+import { launchesOf } from '../../project/formation/launch';
 import { lostSignals } from '../../project/shutdown';
 import { execEdits } from './edits/grace-period';
 
@@ -16,7 +16,7 @@ export default {
   *check() {},
 
   *checkProject(project) {
-    for (const lost of lostSignals(project.deploymentFiles, cachedLaunchesOf(project))) {
+    for (const lost of lostSignals(project.deploymentFiles, launchesOf(project))) {
       const { path, range, script } = lost;
       yield {
         path,

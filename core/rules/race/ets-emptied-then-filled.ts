@@ -29,11 +29,11 @@ export default {
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
       seen.set(clause, before);
       for (const table of tables) before.add(table);
-      const read = tables.flatMap((table) => nonOwnerReadByTable(file).get(table) ?? [])[0];
-      const fill = read && findRefillAfter(file, clause, tables, clear);
-      const site = fill && project && callSiteOf(file, clear);
+      const fill = tables.length > 0 ? findRefillAfter(file, clause, tables, clear) : undefined;
+      const read = fill && tables.flatMap((table) => nonOwnerReadByTable(file).get(table) ?? [])[0];
+      const site = read && project && callSiteOf(file, clear);
       // Skip a refill that runs only at process start, when the table is presumably empty anyway.
-      if (!fill || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
+      if (!fill || !read || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
       told.add(clause);
       yield {
         range: clear.range,

@@ -5,7 +5,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { suggestTemplate, withEditPath } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { cachedLaunchesOf } from '../../project/formation/formation';
+import { launchesOf } from '../../project/formation/launch';
 import type { ProjectFacts } from '../../project/project';
 import { rendezvousEdits } from './edits/rendezvous';
 
@@ -82,7 +82,7 @@ function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefine
 
 /** Returns the size of the largest configured cluster. `Infinity` if a workload has no known maximum. */
 function maxClusterSizeOf(project: ProjectFacts): number {
-  const containers = [...new Set(cachedLaunchesOf(project).flatMap(({ container }) => container ?? []))];
+  const containers = [...new Set(launchesOf(project).flatMap(({ container }) => container ?? []))];
   const sizes = [...groupBy(containers, ({ environment }) => environment).values()].map((together) =>
     together.reduce((sum, { replicas, platform }) => sum + (replicas?.max ?? (!replicas && platform === 'compose' ? 1 : Infinity)), 0),
   );

@@ -84,17 +84,9 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     const { run } = await settingsOf(uri);
     const document = documents.get(uri);
     if (!document || (run === 'onSave' && isDirty(document))) return;
-    let version = document.version;
-    const diagnostics = await diagnose(
-      uri,
-      () => {
-        version = document.version;
-        return document.getText();
-      },
-      effortFor(document),
-    );
+    const { version, diagnostics } = await diagnose(document, effortFor(document));
     // Drop a stale result: the change that outdated it has already scheduled another lint.
-    if (documents.get(uri)?.version === version) await connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
+    if (documents.get(uri)?.version === version) await connection.sendDiagnostics({ uri, version, diagnostics });
   }
 
   /** The URI of the document last opened or changed, which the user is probably viewing. */
@@ -127,10 +119,10 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     const { run } = await settingsOf(uri);
     const document = documents.get(uri);
     // The client does not show this answer, so it must not become the document's last report.
-    if (includeBaseline && document) return { kind: 'full', items: [...(await diagnose(uri, () => document.getText(), 'complete', true))] };
+    if (includeBaseline && document) return { kind: 'full', items: (await diagnose(document, 'complete', true)).diagnostics };
     const last = run === 'onSave' && document && isDirty(document) ? reports.last(uri, previousResultId) : undefined;
     if (last) return last;
-    const diagnostics = document ? await diagnose(uri, () => document.getText(), effortFor(document)) : workspace.diagnosticsOf(uri);
+    const diagnostics = document ? (await diagnose(document, effortFor(document))).diagnostics : workspace.diagnosticsOf(uri);
     return reports.of(uri, diagnostics, previousResultId);
   }
 

@@ -1,6 +1,7 @@
 /** One pass over the files of the workspace: lints each, and decides what it shows while it is open and while it is closed. */
 import { type CancellationToken, type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver';
 import { URI } from 'vscode-uri';
+import type { ReadResult } from '../../../core/workspace/files';
 import { pathWithin } from '../../../core/workspace/places';
 import type { ProjectStatus, UncheckedFile } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
@@ -13,7 +14,7 @@ import { normalizedPathOf } from '../protocol/uris';
 import { hasSharedFault, mergeSharedFaults } from './shared-faults';
 import { createGapFinder } from './unchecked';
 
-export interface ScanOptions extends Pick<DocumentHandlers, 'lintInPass' | 'toDiagnostics'> {
+export interface ScanOptions extends Pick<DocumentHandlers, 'linterInPass' | 'toDiagnostics'> {
   readonly files: OverlayFileSystem;
   readonly linting: LintService;
   log(message: string): void;
@@ -46,14 +47,17 @@ const isErrorOrWarning = ({ severity }: Diagnostic): boolean =>
   severity === DiagnosticSeverity.Error || severity === DiagnosticSeverity.Warning;
 
 export async function* scanFiles(uris: Iterable<string>, scan: ScanControl, options: ScanOptions): AsyncGenerator<ScannedFile> {
-  const { files, lintInPass, toDiagnostics, linting, log } = options;
+  const { files, linterInPass, toDiagnostics, linting, log } = options;
   const findGap = createGapFinder(linting, scan.pass);
 
   async function check(uri: string, file: string): Promise<{ readonly linted?: ShownFile | undefined } & Pick<ScannedFile, 'unchecked'>> {
     try {
-      const source = await files.read(file);
-      const linted = source.kind === 'text' ? await lintInPass(uri, source.text, scan.pass) : undefined;
-      return { linted, unchecked: await findGap(uri, source, linted?.result) };
+      const linter = await linterInPass(uri, scan.pass);
+      if (!linter) return { unchecked: undefined };
+      const saved = files.document(file) ? undefined : scan.pass?.savedTextOf(linter.settings);
+      const source: ReadResult = saved === undefined ? await files.read(file) : { kind: 'text', text: saved };
+      const linted = source.kind === 'text' ? linter.lint(source.text) : undefined;
+      return { linted, unchecked: findGap(uri, linter.settings, source, linted?.result) };
     } catch (error) {
       // A failed pull is repeated at once, so one bad file must not fail the scan.
       log(`${uri} could not be linted: ${errorStackOrMessage(error)}`);

@@ -19,7 +19,7 @@ import type { SuggestionFormatting } from '../../../core/workspace/suggestions';
 import { modelIdOfRule } from '../../../design/simulate/rule-presets';
 import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
-import type { LintText } from './linting';
+import type { FileLinter, LintText } from './linting';
 
 export interface Action extends Label {
   readonly kind: 'fix' | 'fixAll';
@@ -57,7 +57,7 @@ export interface ActionInputs {
 /** Returns all actions for these findings that the client supports, in menu order: fixes first, suppressions last. */
 export function quickActions(
   linted: LintedFile,
-  lintText: LintText,
+  factsOf: FileLinter['factsOf'],
   findings: readonly LintFinding[],
   { commands, preparedSuggestions, declaration }: ActionInputs,
 ): readonly Action[] {
@@ -79,8 +79,8 @@ export function quickActions(
     ...(commands.has('drill') ? reproduceActions(linted, findings, 'drill') : []),
     ...(commands.has('explain') ? byRule.map(explainAction) : []),
     ...(commands.has('simulate') ? simulateActions(byRule) : []),
-    ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
-    ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
+    ...byLine.flatMap((finding) => disableForLine(linted, factsOf, finding)),
+    ...byRule.flatMap((finding) => disableForFile(linted, factsOf, finding)),
   ];
 }
 
@@ -208,7 +208,7 @@ function lineOf({ text }: LintedFile, finding: LintFinding): number {
   return lineAt(lineStarts(text), finding.range.start);
 }
 
-function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFinding): readonly Action[] {
+function disableForLine(linted: LintedFile, factsOf: FileLinter['factsOf'], finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
   const starts = lineStarts(text);
@@ -226,7 +226,7 @@ function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFin
     // Fall back to a trailing comment: a line inserted above could land inside a string.
     insertion(end, ` # netsplit:disable-for-this-line ${id}`),
   ];
-  const edit = candidates.find((candidate) => suppresses(candidate, linted, lintText, finding));
+  const edit = candidates.find((candidate) => suppresses(candidate, linted, factsOf, finding));
   return edit ? [{ title: `Disable ${id} for this line`, kind: 'fix', findings: [finding], edits: [edit] }] : [];
 }
 
@@ -234,14 +234,14 @@ function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFin
  * Adds a file-wide suppression at the top, below any shebang or Dockerfile parser directive. In a notebook, it goes in the first Elixir
  * cell.
  */
-function disableForFile(linted: LintedFile, lintText: LintText, finding: LintFinding): readonly Action[] {
+function disableForFile(linted: LintedFile, factsOf: FileLinter['factsOf'], finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
   const existing = parseDirectives(linted.facts()).find((directive) => isFileWideDirective(directive, text) && directive.rules.length > 0);
   const head = /^\uFEFF?(?:#(?:!|[ \t]*(?:syntax|escape|check)[ \t]*=).*(?:\r\n|\n|\r|$))*/.exec(text)?.[0] ?? '';
   const top = isNotebook(linted.settings.path) ? (elixirCells(text)[0]?.start ?? 0) : head.length;
   const edit = existing ? addRuleToDirective(existing, id) : insertion(top, `# netsplit:disable-for-this-file ${id}${lineEnding(text)}`);
-  if (!suppresses(edit, linted, lintText, finding)) return [];
+  if (!suppresses(edit, linted, factsOf, finding)) return [];
   return [{ title: `Disable ${id} for this file`, kind: 'fix', findings: [finding], edits: [edit] }];
 }
 
@@ -267,8 +267,8 @@ function endOfLine(text: string, start: number): number {
  * Whether the inserted text parses as a suppression comment that covers the finding, rather than as part of a string. Rerunning the rule
  * would not work: the project's facts still have the old offsets.
  */
-function suppresses(edit: TextEdit, { text }: LintedFile, lintText: LintText, { rule, range }: LintFinding): boolean {
+function suppresses(edit: TextEdit, { text }: LintedFile, factsOf: FileLinter['factsOf'], { rule, range }: LintFinding): boolean {
   const start = range.start + (edit.range.start <= range.start ? edit.newText.length : 0);
-  const directives = parseDirectives(lintText(applyEdits(text, [edit])).facts());
+  const directives = parseDirectives(factsOf(applyEdits(text, [edit])));
   return directives.some((directive) => directive.rules.some(({ id }) => id === rule.id) && directive.covers(start));
 }

@@ -1,6 +1,7 @@
 /** Resolves the effective settings of a document, and creates a linter for it. */
 import { URI } from 'vscode-uri';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
+import type { FileFacts } from '../../../core/elixir/facts';
 import { overrideWithSettings, withDefaults } from '../../../core/lint/configuration';
 import type { Rule } from '../../../core/lint/rule';
 import { manifestKindOf } from '../../../core/project/manifests';
@@ -19,6 +20,15 @@ import { normalizedPathOf, uriOf } from '../protocol/uris';
 /** Lints a text as the content of one fixed file: its current text, or the result of an edit. */
 export type LintText = (text: string, expandFor?: ReadonlySet<string>) => LintedFile;
 
+/** The linter of one file, with its settings and the state of its project. */
+export interface FileLinter {
+  readonly settings: FileSettings;
+  readonly project: ProjectFacts | undefined;
+  readonly lint: LintText;
+  /** Parses a text as the file's content, without linting it. */
+  factsOf(text: string): FileFacts;
+}
+
 export interface LintServiceOptions {
   readonly rules: readonly Rule[];
   readonly workspace: Workspace;
@@ -35,15 +45,20 @@ export interface LintServiceOptions {
 /** A document's effective settings, and the reason if it is not linted. A `foreign` file, such as a dependency, has no settings. */
 export type DocumentSettings =
   | { readonly notLinted: 'foreign' }
-  | { readonly notLinted?: Exclude<NotLinted, 'foreign'>; readonly editor: Settings; readonly settings: FileSettings };
+  | {
+      readonly notLinted?: Exclude<NotLinted, 'foreign'>;
+      readonly uri: string;
+      readonly editor: Settings;
+      readonly settings: FileSettings;
+    };
 
 export interface LintService {
   /**
-   * Returns the linter for a URI, or undefined if linting is off, or the file is excluded or foreign. Unless `complete` is set, the file is
+   * Returns the linter of a document, or undefined if linting is off, or the file is excluded or foreign. Unless `complete` is set, the file is
    * linted without project facts while a large project is still loading. With a `pass`, findings may come from the cache, and then
    * have no suggestions.
    */
-  linterAt(uri: string, complete?: boolean, pass?: CachedPass): Promise<LintText | undefined>;
+  linterFor(standing: DocumentSettings, complete?: boolean, pass?: CachedPass): Promise<FileLinter | undefined>;
   documentSettingsOf(uri: string): Promise<DocumentSettings>;
   /**
    * Returns the syntax error or exceeded limit, if any, that prevents a full check of the text. Undefined for a text too large to lint at
@@ -96,16 +111,15 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
       return named ? overrideWithSettings(layered, { levels: new Map(), profile: 'strict' }) : layered;
     });
     const notLinted = editor.enable ? (settings.isExcluded ? 'excluded' : undefined) : 'off';
-    return { editor, settings, ...(notLinted && { notLinted }) };
+    return { uri: spelled, editor, settings, ...(notLinted && { notLinted }) };
   };
 
-  const linterAt: LintService['linterAt'] = async (spelled, complete = false, pass) => {
-    const standing = await documentSettingsOf(spelled);
+  const linterFor: LintService['linterFor'] = async (standing, complete = false, pass) => {
     if (standing.notLinted || !standing.settings.subject) return undefined;
-    const { settings } = standing;
+    const { uri: spelled, settings } = standing;
     const { root, path } = settings;
     const project = root === undefined ? undefined : await (complete ? projects.factsOf(root) : projectFactsWithTimeout(root));
-    return (text, expandFor) => {
+    const lint: LintText = (text, expandFor) => {
       if (isTooLarge(text, path)) {
         once(`${spelled} is larger than ${manifestKindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
         return linter.lint(settings, '', undefined);
@@ -120,6 +134,7 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
       }
       return linted;
     };
+    return { settings, project, lint, factsOf: (text) => linter.lint(settings, text, undefined, []).facts() };
   };
 
   const problemOf: LintService['problemOf'] = (settings, text, pass, quickly) => {
@@ -133,7 +148,7 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
     );
   };
 
-  return { linterAt, documentSettingsOf: documentSettingsOf, problemOf };
+  return { linterFor, documentSettingsOf, problemOf };
 }
 
 /**

@@ -14,14 +14,14 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
-import { groupBy } from '../../../core/elixir/facts';
+import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
-import type { LintFinding, RuleFailure } from '../../../core/lint/linter';
+import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
-import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { parseDirectives } from '../../../core/lint/suppression';
 import { isElixir as isElixirFile, manifestKindOf } from '../../../core/project/manifests';
 import { lessonAt } from '../../../core/teach/teach';
+import { getOrCreate } from '../../../core/text/collections';
 import { isNotebook } from '../../../core/text/livebook';
 import { lineAt, lineStarts } from '../../../core/text/positions';
 import { textOf } from '../../../core/workspace/files';
@@ -49,20 +49,25 @@ import { errorStackOrMessage } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, quickActions } from './actions';
 import { declareCluster, disableForProject } from './configuration-actions';
-import { hideBaseline, type ShownFile } from './hide-baseline';
+import { hideBaseline } from './hide-baseline';
 import { type FindingEdits, findingText, type Link, lessonText, ruleText } from './hover';
-import type { LintService, LintText } from './linting';
+import { createLintOnce, type ShownLinter, timedLint } from './last-lint';
+import type { FileLinter, LintService } from './linting';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
 export interface DocumentHandlers {
   /**
-   * Returns the diagnostics of `text()`, which is called only after the settings are resolved. `complete` waits for the project to load.
+   * Lints the version that the document has once its settings are resolved. `complete` waits for the project to load.
    * `quick` expands wrappers only for the rules that had a finding last time.
    */
-  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
-  /** Lints a file for a scan of the workspace, after its project has loaded. Undefined if the file is not linted. */
-  lintInPass(uri: string, text: string, pass: CachedPass | undefined): Promise<ShownFile | undefined>;
+  diagnose(
+    document: TextDocument,
+    effort?: 'complete' | 'quick',
+    includeBaseline?: boolean,
+  ): Promise<{ readonly version: number; readonly diagnostics: Diagnostic[] }>;
+  /** Returns a file's linter for a scan of the workspace, after its project has loaded. Undefined if the file is not linted. */
+  linterInPass(uri: string, pass: CachedPass | undefined): Promise<FileLinter | undefined>;
   toDiagnostics(uri: string, linted: LintedFile): readonly Diagnostic[];
   codeActions(params: CodeActionParams & BaselineParams, token: CancellationToken, isRetry?: boolean): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
@@ -98,6 +103,7 @@ export function createDocumentHandlers({
 }: DocumentHandlerOptions): DocumentHandlers {
   const { documentSettingsOf: standingOf } = linting;
   const { projects } = workspace;
+  const lintOnce = createLintOnce();
   /** The last lint of each document: its version, its duration in milliseconds, and the rules that did not finish. */
   const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
   documents.onDidClose(({ document }) => void measured.delete(document.uri));
@@ -124,45 +130,58 @@ export function createDocumentHandlers({
     return convert.toDiagnostic(lines, finding, { support, uri, pageOf, fileAt });
   }
 
-  function toDiagnostics(uri: string, linted: LintedFile): readonly Diagnostic[] {
+  function toDiagnostics(uri: string, linted: LintedFile): Diagnostic[] {
     if (linted.result.findings.length === 0) return [];
-    const lines = convert.linesOf(linted.text);
+    const lines = linesOf(linted);
     return mergeByCause(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
   }
 
-  /** Like `linting.linterAt`, but hides the baseline's findings unless the settings or the caller ask for them. */
-  async function linterAt(uri: string, complete: boolean, includeBaseline = false, pass?: CachedPass): Promise<LintText | undefined> {
+  /** Like `linting.linterFor`, but hides the baseline's findings unless the settings or the caller ask for them. */
+  async function linterAt(uri: string, complete: boolean, includeBaseline = false, pass?: CachedPass): Promise<ShownLinter | undefined> {
     const standing = await standingOf(uri);
-    const lintText = await linting.linterAt(uri, complete, pass);
-    if (!lintText || standing.notLinted || standing.editor.showBaseline || includeBaseline) return lintText;
-    return (text, expandFor) => hideBaseline(lintText(text, expandFor));
+    const linter = await linting.linterFor(standing, complete, pass);
+    if (!linter || standing.notLinted || standing.editor.showBaseline || includeBaseline) return linter;
+    return { ...linter, hidesBaseline: true, lint: (text, expandFor) => hideBaseline(linter.lint(text, expandFor)) };
   }
 
   async function openLinted(uri: string, includeBaseline = false) {
     const document = documents.get(uri);
     if (!document || !isLintableDocument(document)) return undefined;
-    const lintText = await linterAt(uri, false, includeBaseline);
-    if (!lintText) return undefined;
-    const linted = lintText(document.getText());
-    return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
+    const linter = await linterAt(uri, false, includeBaseline);
+    if (!linter) return undefined;
+    const { linted } = lintOnce(document, linter);
+    return { version: document.version, linter, linted, lines: linesOf(linted) };
   }
 
-  const formattingOf = ({ settings }: LintedFile) => suggestionFormattingAt(settings, workspace);
+  // These are kept for as long as their lint, because the gate lints each edit's result. A project includes its `.formatter.exs`.
+  const formattingOf = onceFor(({ settings }: LintedFile) => suggestionFormattingAt(settings, workspace));
+  const checkedOf = onceFor(async (linted: LintedFile) => withCheckedFixes(linted, await formattingOf(linted)));
+  const obstacleTo = onceFor(describeObstacle);
+  const suggestionsOf = onceFor(async (finding: LintFinding, linted: LintedFile) =>
+    prepareUserSuggestions(await formattingOf(linted), finding, linted, ({ rule, error }) =>
+      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`),
+    ),
+  );
+  const menusOf = onceFor((_: LintedFile) => new Map<string, Promise<readonly Action[]>>());
 
   /** Runs the gate on the fixes, but only if a finding in the range has one. */
   const checkedAt = async (linted: LintedFile, start: number, end: number): Promise<LintedFile> =>
-    linted.result.findings.some((finding) => finding.fix && touches(finding, start, end))
-      ? withCheckedFixes(linted, await formattingOf(linted))
-      : linted;
+    linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? checkedOf(linted) : linted;
 
-  async function suggestionsFor(
-    findings: readonly LintFinding[],
-    linted: LintedFile,
-  ): Promise<ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>> {
-    const failed = ({ rule, error }: RuleFailure): void =>
-      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
-    const formatting = await formattingOf(linted);
-    return new Map(findings.map((finding) => [finding, prepareUserSuggestions(formatting, finding, linted, failed)]));
+  const suggestionsFor = async (findings: readonly LintFinding[], linted: LintedFile) =>
+    new Map(await Promise.all(findings.map(async (finding) => [finding, await suggestionsOf(finding, linted)] as const)));
+
+  /** Returns the light bulb's actions for some of the findings of `linted`. */
+  function menuFor(findings: readonly LintFinding[], linted: LintedFile, { factsOf }: FileLinter): Promise<readonly Action[]> {
+    const key = findings.map((finding) => linted.result.findings.indexOf(finding)).join();
+    return getOrCreate(menusOf(linted), key, async () => {
+      const preparedSuggestions = await suggestionsFor(findings, linted);
+      const declaration = declareCluster(findings, linted.settings, support);
+      return [
+        ...quickActions(linted, factsOf, findings, { commands, preparedSuggestions, declaration }),
+        ...disableForProject(findings, linted, support),
+      ];
+    });
   }
 
   /**
@@ -185,22 +204,21 @@ export function createDocumentHandlers({
   }
 
   return {
-    async diagnose(uri, text, effort, includeBaseline) {
-      const document = documents.get(uri);
-      const lintText = document && !isLintableDocument(document) ? undefined : await linterAt(uri, effort === 'complete', includeBaseline);
-      if (!lintText) return [];
-      const started = performance.now();
-      const linted = lintText(text(), document && effort === 'quick' ? reporting.get(document) : undefined);
-      if (document) reporting.set(document, new Set([...linted.result.findings, ...linted.result.suppressed].map(({ rule }) => rule.id)));
+    async diagnose(document, effort, includeBaseline) {
+      const { uri } = document;
+      const linter = isLintableDocument(document) && (await linterAt(uri, effort === 'complete', includeBaseline));
+      const { version } = document;
+      if (!linter) return { version, diagnostics: [] };
+      const expandFor = effort === 'quick' ? reporting.get(document) : undefined;
+      const { linted, took } = expandFor ? timedLint(linter, document.getText(), expandFor) : lintOnce(document, linter);
+      reporting.set(document, new Set([...linted.result.findings, ...linted.result.suppressed].map(({ rule }) => rule.id)));
       // Time only the first lint of each version: later ones are faster, because the facts are cached.
-      if (document && measured.get(uri)?.version !== document.version) {
-        const unfinished = linted.result.failures.map(({ rule }) => rule.id);
-        measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
-      }
-      return toDiagnostics(uri, linted);
+      if (measured.get(uri)?.version !== version)
+        measured.set(uri, { version, took, unfinished: linted.result.failures.map(({ rule }) => rule.id) });
+      return { version, diagnostics: toDiagnostics(uri, linted) };
     },
 
-    lintInPass: async (uri, text, pass) => (await linterAt(uri, true, false, pass))?.(text),
+    linterInPass: (uri, pass) => linterAt(uri, true, false, pass),
     toDiagnostics,
 
     async codeActions(params, token, isRetry) {
@@ -210,11 +228,11 @@ export function createDocumentHandlers({
       if (token.isCancellationRequested) return [];
       const opened = support.codeActionLiterals ? await openLinted(uri, includeBaseline) : undefined;
       if (!opened) return [];
-      const { version, lintText, lines } = opened;
+      const { version, linter, lines } = opened;
       const start = convert.toOffset(lines, range.start);
       const end = convert.toOffset(lines, range.end);
       const linted = isKindRequested(context, convert.fixAllKind)
-        ? withCheckedFixes(opened.linted, await formattingOf(opened.linted))
+        ? await checkedOf(opened.linted)
         : await checkedAt(opened.linted, start, end);
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
       const shown = mergeByCause(linted.result.findings);
@@ -224,15 +242,10 @@ export function createDocumentHandlers({
         asked.length === 0 || shownAs(finding).range !== finding.range || asked.some(({ code }) => code === finding.rule.id);
       const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
       const fixAll = isKindRequested(context, convert.fixAllKind)
-        ? await fixAllSafe(linted, lintText, await formattingOf(linted))
+        ? await fixAllSafe(linted, linter.lint, await formattingOf(linted))
         : undefined;
       const toFix = isKindRequested(context, CodeActionKind.QuickFix) ? findings : [];
-      const declaration = declareCluster(toFix, linted.settings, support);
-      const actions = [
-        ...quickActions(linted, lintText, toFix, { commands, preparedSuggestions: await suggestionsFor(toFix, linted), declaration }),
-        ...disableForProject(toFix, linted, support),
-        ...(fixAll ? [fixAll] : []),
-      ];
+      const actions = [...(await menuFor(toFix, linted, linter)), ...(fixAll ? [fixAll] : [])];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {
         const own = toDiagnostic(lines, shownAs(finding), uri, linted);
         return asked.find((diagnostic) => diagnostic.code === own.code && haveSameStart(diagnostic, own)) ?? own;
@@ -259,7 +272,7 @@ export function createDocumentHandlers({
       const findingEditsOf = (finding: LintFinding): FindingEdits => ({
         fix: finding.fix?.title,
         suggestions: preparedSuggestions.get(finding) ?? [],
-        obstacle: preparedSuggestions.get(finding)?.length ? undefined : describeObstacle(finding, linted),
+        obstacle: preparedSuggestions.get(finding)?.length ? undefined : obstacleTo(finding, linted),
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
           return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
@@ -306,6 +319,8 @@ export function createDocumentHandlers({
     },
   };
 }
+
+const linesOf = onceFor(({ text }: LintedFile) => convert.linesOf(text));
 
 /** Whether a document is Elixir or a notebook: editors may be set up to send others as well. */
 export function isElixir(document: TextDocument): boolean {

@@ -28,10 +28,10 @@ export async function fileContextAt(uri: string, workspace: Workspace, linting: 
 
 /** Returns undefined if the file is not linted, or if it has no finding only because it was not fully checked. */
 async function findingsIn(uri: string, text: string | undefined, linting: LintService): Promise<FileContext['findings']> {
-  const [standing, lint] = [await linting.documentSettingsOf(uri), await linting.linterAt(uri, true)];
-  if (text === undefined || !lint || standing.notLinted || isTooLarge(text, standing.settings.path)) return undefined;
-  const { findings, failures } = lint(text).result;
-  if (findings.length === 0 && (failures.length > 0 || linting.problemOf(standing.settings, text))) return undefined;
+  const linter = await linting.linterFor(await linting.documentSettingsOf(uri), true);
+  if (text === undefined || !linter || isTooLarge(text, linter.settings.path)) return undefined;
+  const { findings, failures } = linter.lint(text).result;
+  if (findings.length === 0 && (failures.length > 0 || linting.problemOf(linter.settings, text))) return undefined;
   const starts = lineStarts(text);
   return mergeByCause(findings).map(({ rule, message, range }) => ({ rule: rule.id, message, line: lineAt(starts, range.start) + 1 }));
 }

@@ -79,7 +79,7 @@ async function lintFiles(
     const text = textOf(path);
     const standing = await linting.documentSettingsOf(uri);
     if (text === undefined || standing.notLinted) continue;
-    const result = (await linting.linterAt(uri, true, pass))?.(text).result;
+    const result = (await linting.linterFor(standing, true, pass))?.lint(text).result;
     files.push({ path, findings: result?.findings ?? [] });
     for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure), rule: failure.rule.id });
     const problem = linting.problemOf(standing.settings, text, pass);

@@ -23,13 +23,13 @@ const maxEvidenceFindings = 200;
 export function createEvidenceHandler({ linting, filesBelow }: EvidenceOptions) {
   return async ({ rules: ids, files }: EvidenceParams, isCancelled: () => boolean): Promise<Evidence> => {
     const rules = linting.rules.filter(({ id }) => ids.includes(id));
-    const { linterAt } = createLintService({ ...linting, rules, named: true, onLate: () => {} });
+    const { linterFor, documentSettingsOf } = createLintService({ ...linting, rules, named: true, onLate: () => {} });
     const folders = linting.folders();
     const found: Evidence['findings'][number][] = [];
     for (const uri of rules.length === 0 ? [] : (files ?? (await filesBelow(folders, isCancelled)).uris)) {
       if (isCancelled() || found.length >= maxEvidenceFindings) break;
       const file = normalizedPathOf(URI.parse(uri));
-      const lintText = await linterAt(uri, true);
+      const lintText = (await linterFor(await documentSettingsOf(uri), true))?.lint;
       const text = lintText && (await textOf(linting.workspace.files, file));
       if (!lintText || text === undefined) continue;
       const { result } = lintText(text);

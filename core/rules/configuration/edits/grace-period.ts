@@ -4,7 +4,7 @@ import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import { editIn, withoutOwnPath } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
-import { cachedLaunchesOf } from '../../../project/formation/formation';
+import { launchesOf } from '../../../project/formation/launch';
 import type { GracePeriod } from '../../../project/platforms/lifecycle';
 import type { Container } from '../../../project/platforms/workload';
 import type { ProjectFacts } from '../../../project/project';
@@ -42,7 +42,7 @@ export function suggestLongerGracePeriod(
     ...(added.length > 0 ? [addSettings(project, container, added)] : []),
   ];
   // Also add a missing `exec`: a longer grace period is useless if the node never receives the signal.
-  const launches = cachedLaunchesOf(project).filter((launch) => launch.container === container);
+  const launches = launchesOf(project).filter((launch) => launch.container === container);
   const paths = [container.place.path, ...launches.map(({ image }) => image?.path)];
   const lost = lostSignals(project.deploymentFiles, launches).filter((each) => paths.includes(each.path));
   edits.push(...lost.slice(0, 1).flatMap((each) => execEdits(project, each)));
