@@ -19,6 +19,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { tryOrUndefined } from '../core/text/attempt';
+import { decodeText, withMark } from '../core/text/encoding';
 import { readRegularFile } from './disk';
 import { isWithin, selfAndAncestors } from './paths';
 
@@ -46,6 +47,15 @@ export function writeFile(file: string, content: Buffer | string, expected: Expe
   } finally {
     rmSync(temporary, { force: true });
   }
+}
+
+/** Replaces a file's text, and saves it as UTF-8. Returns false if its text is no longer `before`. Throws if it has invalid bytes. */
+export function replaceText(file: string, before: string, after: string, cwd: string): boolean {
+  const bytes = readRegularFile(file);
+  if ('kind' in bytes) return false;
+  const stored = decodeText(bytes);
+  if ('reason' in stored) throw new Error(`it is ${stored.reason}`);
+  return stored.text === before && writeFile(file, withMark(after, stored.bom), bytes, cwd);
 }
 
 /** Checks the path and the permissions that `writeFile` needs, and throws if they are wrong. Changes nothing. */

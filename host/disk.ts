@@ -2,7 +2,7 @@
 
 import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { tryOrUndefined } from '../core/text/attempt';
-import { decodeText, type Encoding, encodeText } from '../core/text/encoding';
+import { type DecodeResult, decodeFile, decodeText } from '../core/text/encoding';
 import {
   type Entry,
   type FileSystem,
@@ -37,7 +37,7 @@ export const disk: Disk = {
   },
   read(file) {
     const bytes = readRegularFile(file);
-    return 'kind' in bytes ? bytes : decode(bytes);
+    return 'kind' in bytes ? bytes : decode(file, bytes);
   },
   stat(place) {
     return tryOrUndefined(() => {
@@ -56,15 +56,18 @@ export function withForwardSlashes(path: string): string {
 const kindOf = (found: Dirent | Stats): ResolvedEntry['kind'] => (found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other');
 
 /** Decodes a file's bytes, or returns the reason why they are not usable as text. */
-export function decode(bytes: Buffer): SourceText | NotText {
-  if (bytes.length > maxFileSize) return tooLarge(bytes.length);
-  const decoded = decodeText(bytes);
-  return 'text' in decoded ? { kind: 'text', ...decoded } : { kind: 'not text', ...decoded };
+export function decode(file: string, bytes: Buffer): SourceText | NotText {
+  return bytes.length > maxFileSize ? tooLarge(bytes.length) : sourceOf(decodeFile(file, bytes));
 }
 
-/** Encodes source text for writing to disk. */
-export function bytesOf(text: string, encoding?: Encoding): Buffer {
-  return Buffer.from(encodeText(text, encoding));
+/** Like `disk.read`, but refuses invalid bytes in any kind of file. */
+export function readValidText(file: string, limit = maxFileSize): ReadResult {
+  const bytes = readRegularFile(file, limit);
+  return 'kind' in bytes ? bytes : sourceOf(decodeText(bytes));
+}
+
+function sourceOf(decoded: DecodeResult): SourceText | NotText {
+  return 'text' in decoded ? { kind: 'text', ...decoded } : { kind: 'not text', ...decoded };
 }
 
 function tooLarge(size: number, limit = maxFileSize): NotText {

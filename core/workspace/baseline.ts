@@ -1,10 +1,11 @@
 /** The baseline file format, and the matching of its entries to findings. Shared by the editor and the CLI. */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { groupBy, onceFor } from '../elixir/facts';
 import type { FindingIdentity, LintFinding } from '../lint/finding';
 import { checksum } from '../text/checksum';
 import { previewJson } from '../text/json-preview';
 import type { Range } from '../text/positions';
-import { sha256 } from '../text/sha256';
 import { folderOf, pathFrom } from './places';
 
 export interface BaselineEntry {
@@ -87,7 +88,7 @@ export function createFingerprinter(): (rule: string, path: string, text: string
     const key = [rule, path, codeAt(text, range)].join('\0');
     const before = seen.get(key) ?? 0;
     seen.set(key, before + 1);
-    return sha256(`${key}\0${before}`).slice(0, 32);
+    return bytesToHex(sha256(utf8ToBytes(`${key}\0${before}`))).slice(0, 32);
   };
 }
 

@@ -1,5 +1,5 @@
 /** The file system interface that each host implements, and on which the rest of `core/workspace` is built. */
-import type { Encoding } from '../text/encoding';
+import type { ByteOrderMark } from '../text/encoding';
 import { limits } from '../text/limits';
 
 export interface Entry {
@@ -11,11 +11,10 @@ export interface Entry {
 export interface SourceText {
   readonly kind: 'text';
   readonly text: string;
-  /** Absent: UTF-8 without a byte order mark. */
-  readonly encoding?: Encoding;
+  readonly bom?: ByteOrderMark;
 }
 
-/** A file that exists but cannot be linted: too large, binary, or neither UTF-8 nor UTF-16. */
+/** A file that exists but cannot be linted: too large, binary, or in a wrong encoding. */
 export interface NotText {
   readonly kind: 'not text';
   readonly reason: string;

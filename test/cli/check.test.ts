@@ -116,10 +116,10 @@ test('large, binary and non-UTF-8 files are reported as skipped, and other files
   const outcome = await netsplit(['check'], { cwd });
   assert.equal(outcome.status, 1);
   assert.equal(outcome.stdout.split('\n').length, 2);
-  assert.match(outcome.stderr, /^netsplit: binary\.ex: not linted: binary$/m);
+  assert.match(outcome.stderr, /^netsplit: binary\.ex: not linted: binary, UTF-32, or UTF-16 without a byte order mark$/m);
   assert.match(outcome.stderr, /^netsplit: large\.ex: not linted: larger than 2 MiB \(5400\d\d\d bytes\)$/m);
   assert.match(outcome.stderr, /^netsplit: latin1\.ex: not linted: not UTF-8 \(invalid byte on line 1\)$/m);
-  assert.match(outcome.stderr, /^netsplit: utf32\.exs: not linted: UTF-32, not UTF-8 or UTF-16$/m);
+  assert.match(outcome.stderr, /^netsplit: utf32\.exs: not linted: not UTF-8, which Elixir requires$/m);
   assert.match(outcome.stderr, /1 warning in 1 file \(4 files not linted\)\.$/m);
   const json = JSON.parse((await netsplit(['check', '--format=json'], { cwd })).stdout);
   assert.equal(json.summary.files, 1);

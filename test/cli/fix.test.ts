@@ -89,10 +89,7 @@ test('--fix reports an unwritable file with status 2, and fixes the others', asy
 test('writeFixed does not overwrite a file that changed after linting', (t) => {
   const changed = `# Somebody else was here.\n${fixableSource}`;
   const cwd = directory(t, { 'a.ex': changed });
-  assert.throws(
-    () => writeFixed(path.join(cwd, 'a.ex'), fixableSource, fixedSource, undefined, cwd),
-    /has changed since it was linted; not fixed/,
-  );
+  assert.throws(() => writeFixed(path.join(cwd, 'a.ex'), fixableSource, fixedSource, cwd), /has changed since it was linted; not fixed/);
   assert.equal(read(cwd, 'a.ex'), changed);
 });
 

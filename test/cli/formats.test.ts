@@ -250,7 +250,7 @@ test('sarif: skipped files become notifications, and `suppressions` is omitted i
   assert.equal(run.results[0].locations[0].physicalLocation.artifactLocation.uri, 'a%20b.ex');
   assert.ok(!('suppressions' in run.results[0]));
   assert.equal(run.invocations[0].executionSuccessful, true);
-  assert.match(run.invocations[0].toolExecutionNotifications[0].message.text, /^ü\.ex: not linted: binary$/);
+  assert.match(run.invocations[0].toolExecutionNotifications[0].message.text, /^ü\.ex: not linted: binary/);
   const outside = await netsplit(['check', '--format', 'sarif', '../a b.ex'], { cwd: path.join(cwd, '.git') });
   assert.equal(validSarif(outside.stdout).runs[0].results.length, 1);
 });

@@ -9,12 +9,12 @@ const encodings: Record<string, (text: string) => Buffer> = {
   'UTF-8 with a byte order mark': (text) => Buffer.from(windows(text)),
   'UTF-16 LE': (text) => Buffer.from(windows(text), 'utf16le'),
   'UTF-16 BE': (text) => Buffer.from(windows(text), 'utf16le').swap16(),
-  'UTF-16 LE without a byte order mark': (text) => Buffer.from(text, 'utf16le'),
 };
+const isElixir = (file: string) => /\.(?:exs?|lock)$/.test(file);
 const flags = '-kernel prevent_overlapping_partitions false';
 
 for (const [name, encode] of Object.entries(encodings)) {
-  test(`${name}: every kind of file is read, and --fix keeps the encoding`, async (t) => {
+  test(`${name}: every kind of file is read, and --fix changes no other byte`, async (t) => {
     const files = {
       'mix.exs': mix,
       'mix.lock': '%{\n  ra:\n    {:hex, :ra, "1.1.9", "", [:rebar3], [], "hexpm", ""}\n}\n',
@@ -27,7 +27,10 @@ for (const [name, encode] of Object.entries(encodings)) {
       '.netsplit.json': '{ "cluster": true, "rules": { "overlapping-partitions-disabled": "error" } }\n',
       'known.json': '{ "version": 1, "findings": [] }\n',
     };
-    const cwd = directory(t, Object.fromEntries(Object.entries(files).map(([file, text]) => [file, encode(text)])));
+    const cwd = directory(
+      t,
+      Object.fromEntries(Object.entries(files).map(([file, text]) => [file, isElixir(file) ? windows(text) : encode(text)])),
+    );
     const { stdout } = await netsplit(['check', '--strict', '--fix', '--unsafe-fixes', '--baseline', 'known.json'], { cwd });
     assert.deepEqual(stdout.match(/^\S+(?=: error\[overlapping)/gm), [
       'compose.YML:4:18',
@@ -36,15 +39,30 @@ for (const [name, encode] of Object.entries(encodings)) {
       'rel/vm.args.eex:1:1',
     ]);
     assert.doesNotMatch(stdout, /ra-start-cluster-signature/);
-    assert.deepEqual(readFileSync(path.join(cwd, 'lib/elapsed.ex')), encode(`# café 😀\n${fixedElapsedSource}`));
+    assert.deepEqual(readFileSync(path.join(cwd, 'lib/elapsed.ex')), Buffer.from(windows(`# café 😀\n${fixedElapsedSource}`)));
   });
 }
 
-test('--diff leaves a UTF-16 file out of the patch, and says so', async (t) => {
-  const cwd = directory(t, { 'a.ex': Buffer.from(windows(elapsedSource), 'utf16le') });
-  const { stdout, stderr } = await netsplit(['check', '--strict', '--diff', '--unsafe-fixes'], { cwd });
+const dockerfile = '# café\nFROM debian\nCMD /app/bin/shop start\n';
+const clustered = { 'mix.exs': mix, '.netsplit.json': '{ "cluster": true }' };
+const applying = ['check', '--apply-suggestion', 'Dockerfile:3'];
+
+test('a deployment file in UTF-16 is left out of a patch, and is saved as UTF-8', async (t) => {
+  const cwd = directory(t, { ...clustered, Dockerfile: Buffer.from(windows(dockerfile), 'utf16le') });
+  const { stdout, stderr } = await netsplit([...applying, '--diff'], { cwd });
   assert.equal(stdout, '');
-  assert.match(stderr, /a\.ex: left out of the patch, because a patch cannot be applied to a UTF-16 file/);
+  assert.match(stderr, /Dockerfile: left out of the patch, because a patch cannot be applied to a UTF-16 file/);
+  await netsplit(applying, { cwd });
+  assert.equal(readFileSync(path.join(cwd, 'Dockerfile'), 'utf8'), '# café\r\nFROM debian\r\nCMD exec /app/bin/shop start\r\n');
+});
+
+test('a deployment file with invalid bytes is checked, but never changed', async (t) => {
+  const bytes = Buffer.from(dockerfile, 'latin1');
+  const cwd = directory(t, { ...clustered, Dockerfile: bytes });
+  assert.match((await netsplit(['check'], { cwd })).stdout, /^Dockerfile:3:5: \w+\[shutdown-signal-lost/m);
+  const { status, stderr } = await netsplit(applying, { cwd });
+  assert.match(stderr, /cannot be written: it is not UTF-8 \(invalid byte on line 1\)/);
+  assert.deepEqual([status, readFileSync(path.join(cwd, 'Dockerfile'))], [2, bytes]);
 });
 
 test('syntax errors in manifests and mix.lock are reported with their position', async (t) => {

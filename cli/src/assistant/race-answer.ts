@@ -91,7 +91,7 @@ function withheldFixLines({ withheld }: JsonFix): readonly string[] {
 
 export function patchLines({ edits = [] }: JsonEdits): readonly string[] {
   const patches = edits.map(({ path, before, after }) =>
-    unifiedDiff({ target: { file: path, shown: path }, before: before ?? undefined, after, encoding: undefined }),
+    unifiedDiff({ target: { file: path, shown: path }, before: before ?? undefined, after }),
   );
   return patches.length > 0 ? ['No file was changed. The edits:', patches.join('').replaceAll('\r\n', '\n').replace(/\n$/, '')] : [];
 }

@@ -68,7 +68,7 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     const source = request.disk.read(target.file);
     if (source.kind !== 'text') throw new Failure(`${file}: cannot be read: ${source.reason}.`);
     const edits = chosen.edits.filter((edit) => (edit.path ?? shown) === file);
-    return { target, before: source.text, after: applyEdits(source.text, edits), encoding: source.encoding };
+    return { target, before: source.text, after: applyEdits(source.text, edits), bom: source.bom };
   });
   if (chosen.caveat) host.note(oneLine(chosen.caveat));
   if (diff) {
@@ -91,9 +91,9 @@ function adviceFor(finding: LintFinding): string {
 
 function writeEditedFiles(changes: readonly EditedFile[], host: Host): void {
   const written: string[] = [];
-  for (const { target, before, after, encoding } of changes) {
+  for (const { target, before, after } of changes) {
     try {
-      writeFixed(target.file, before, after, encoding, host.cwd);
+      writeFixed(target.file, before, after, host.cwd);
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       throw new Failure(`${target.shown}: ${error.message}.${written.length > 0 ? ` Already changed: ${written.join(', ')}.` : ''}`);

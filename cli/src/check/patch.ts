@@ -1,6 +1,6 @@
 /** Builds the patches that `--diff` prints. */
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
-import { type Encoding, hasBom, isUtf16 } from '../../../core/text/encoding';
+import { type ByteOrderMark, isUtf16, withMark } from '../../../core/text/encoding';
 import type { Host } from '../terminal/host';
 import { oneLine, printableLines } from '../terminal/text';
 
@@ -9,7 +9,7 @@ export interface Change {
   /** Undefined for a new file. */
   readonly before: string | undefined;
   readonly after: string;
-  readonly encoding: Encoding | undefined;
+  readonly bom?: ByteOrderMark | undefined;
 }
 
 /**
@@ -17,7 +17,7 @@ export interface Change {
  * such a file with a note, as it does a UTF-16 file.
  */
 export function patchOf(fix: Change, host: Host, instead = 'Use `--fix`.'): string {
-  if (isUtf16(fix.encoding) && !host.stdout.isTTY) {
+  if (isUtf16(fix.bom) && !host.stdout.isTTY) {
     host.note(oneLine(`${fix.target.shown}: left out of the patch, because a patch cannot be applied to a UTF-16 file. ${instead}`));
     return '';
   }
@@ -30,8 +30,7 @@ export function patchOf(fix: Change, host: Host, instead = 'Use `--fix`.'): stri
   return '';
 }
 
-export function unifiedDiff({ target, before, after, encoding }: Change): string {
-  const sign = hasBom(encoding) ? '\uFEFF' : '';
+export function unifiedDiff({ target, before, after, bom }: Change): string {
   const old = before === undefined ? '/dev/null' : `a/${target.shown}`;
-  return formatPatch(structuredPatch(old, `b/${target.shown}`, sign + (before ?? ''), sign + after), FILE_HEADERS_ONLY);
+  return formatPatch(structuredPatch(old, `b/${target.shown}`, withMark(before ?? '', bom), withMark(after, bom)), FILE_HEADERS_ONLY);
 }

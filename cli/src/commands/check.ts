@@ -136,7 +136,7 @@ async function readStdinTarget(parsed: ParsedArguments, host: Host, disk: Cachin
   const bytes = await host.readInput(sourceFile.most);
   disk.put(
     file,
-    bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${formatLimitAmount(sourceFile)}` } : decode(bytes),
+    bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${formatLimitAmount(sourceFile)}` } : decode(file, bytes),
   );
   return { file, shown: relativePath(host.cwd, file), named: true };
 }
@@ -157,9 +157,9 @@ function writeFixes(fixes: readonly FixedFile[], host: Host): readonly ProblemNo
   const notes: ProblemNote[] = [];
   let findings = 0;
   let files = 0;
-  for (const { target, before, after, encoding, count: fixed } of fixes) {
+  for (const { target, before, after, count: fixed } of fixes) {
     try {
-      writeFixed(target.file, before, after, encoding, host.cwd);
+      writeFixed(target.file, before, after, host.cwd);
       findings += fixed;
       files++;
     } catch (error) {

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { type ParsedAnswers, readAnswers } from '../../../design/decide/answers';
 import { type SavedDecision, savedDecisions } from '../../../design/show/saved';
-import { disk } from '../../../host/disk';
+import { readValidText } from '../../../host/disk';
 import { Failure } from '../failure';
 import { errorLines, readDataFile } from '../files/data-file';
 import { relativePath } from '../files/shown-paths';
@@ -29,7 +29,7 @@ export function loadAnswers(given: string, cwd: string): GivenAnswers {
   }
   const file = path.resolve(cwd, knowledgeBase);
   const shown = relativePath(cwd, file);
-  const source = disk.read(file);
+  const source = readValidText(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
   const saved = selectDecision(savedDecisions(source.text), id, shown);
   if (saved.errors.length === 0) return saved;

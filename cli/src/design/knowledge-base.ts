@@ -4,8 +4,8 @@ import path from 'node:path';
 import { unescapeMarkdown } from '../../../core/text/markdown';
 import type { SourceText } from '../../../core/workspace/files';
 import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
-import { checkWritable, writeFile } from '../../../host/atomic-write';
-import { bytesOf, disk, reasonOf } from '../../../host/disk';
+import { checkWritable, replaceText, writeFile } from '../../../host/atomic-write';
+import { readValidText, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
 import type { Flag, ParsedArguments } from '../options/arguments';
@@ -75,7 +75,7 @@ function defaultKnowledgeBase(cwd: string): string {
 }
 
 function readSourceOrFail(file: string, shown: string): SourceText {
-  const source = disk.read(file);
+  const source = readValidText(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` was not changed, because it cannot be read: ${source.reason}.`);
   return source;
 }
@@ -94,7 +94,7 @@ function upsertSectionInFile(
       const source = readSourceOrFail(file, shown);
       const { text, outcome, notes } = upsert(source.text, section);
       if (outcome === 'unchanged') return { outcome, notes };
-      if (writeFile(file, bytesOf(text, source.encoding), bytesOf(source.text, source.encoding), cwd)) return { outcome, notes };
+      if (replaceText(file, source.text, text, cwd)) return { outcome, notes };
     }
   } catch (error) {
     if (error instanceof Failure) throw error;

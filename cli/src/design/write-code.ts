@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
-import { hasBom, isUtf16 } from '../../../core/text/encoding';
+import { isUtf16, withMark } from '../../../core/text/encoding';
 import { countWithNoun } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn, differenceText } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
@@ -12,7 +12,7 @@ import { nextSteps } from '../../../design/code/steps';
 import type { CodeFile, GeneratedCode } from '../../../design/code/types';
 import { checklistOf, checklistText, checklistTitle } from '../../../design/show/deployment';
 import { resolveWriteTarget, writeFile } from '../../../host/atomic-write';
-import { disk, reasonOf } from '../../../host/disk';
+import { readValidText, reasonOf } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
@@ -88,7 +88,7 @@ async function changesOnDisk(code: GeneratedCode, root: string, { cwd }: Host): 
   const texts = new Map<string, string>();
   const files = code.files.map((file) => {
     const target = path.join(root, file.path);
-    const source = disk.read(target);
+    const source = readValidText(target);
     if (source.kind === 'missing') return file;
     const name = `\`${relativePath(cwd, target)}\``;
     if (source.kind === 'unreadable') throw new Failure(`${name} cannot be written: ${source.reason}.`);
@@ -96,11 +96,9 @@ async function changesOnDisk(code: GeneratedCode, root: string, { cwd }: Host): 
       throw new Failure(
         `nothing was written: ${name} is ${source.reason}.${/UTF-8|binary/.test(source.reason) ? ' Save it as UTF-8.' : ''}`,
       );
-    if (isUtf16(source.encoding))
-      throw new Failure(`nothing was written: ${name} is UTF-16, which Elixir cannot compile. Save it as UTF-8.`);
-    const mark = hasBom(source.encoding) ? '\uFEFF' : '';
-    texts.set(file.path, mark + source.text);
-    return { ...file, text: mark + file.text };
+    if (isUtf16(source.bom)) throw new Failure(`nothing was written: ${name} is UTF-16. Save it as UTF-8.`);
+    texts.set(file.path, withMark(source.text, source.bom));
+    return { ...file, text: withMark(file.text, source.bom) };
   });
   return changesFor({ ...code, files }, async (name) => texts.get(name));
 }

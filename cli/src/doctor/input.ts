@@ -4,7 +4,7 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { type Doctor, doctorRules, type KnownProject, ProbeOutputError } from '../../../doctor/doctor';
-import { headSize, logEncodingOf } from '../../../doctor/log/encoding';
+import { headSize, logDecoderFor } from '../../../doctor/log/decoder';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 
@@ -30,9 +30,8 @@ export async function streamText(source: ByteStream, shown: string, push: (text:
   try {
     let { head, all } = await peek(source);
     if (head.toString('hex', 0, 2) === '1f8b') ({ head, all } = await peek(pipeline(Readable.from(all), createGunzip(), () => undefined)));
-    const found = logEncodingOf(head);
-    if ('reason' in found) throw new Failure(`${shown} is ${found.reason}.`);
-    const decoder = new TextDecoder(found.encoding);
+    const decoder = logDecoderFor(head);
+    if ('reason' in decoder) throw new Failure(`${shown} is ${decoder.reason}.`);
     let hasText = false;
     for await (const bytes of all) {
       const text = decoder.decode(bytes, { stream: true });

@@ -1,10 +1,9 @@
 /** Reads and writes a drill's history file, and writes its HTML timeline. */
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { decodeText } from '../../../core/text/encoding';
 import { limits } from '../../../core/text/limits';
 import { writeFile } from '../../../host/atomic-write';
-import { readRegularFile } from '../../../host/disk';
+import { readValidText } from '../../../host/disk';
 import { removeOldest, userCacheFolder } from '../../../host/user-folder';
 import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
@@ -35,12 +34,10 @@ export function historyText(drills: readonly DrillHistory[]): string {
 }
 
 export function readHistory(file: string, cwd: string, lab: typeof Lab): readonly DrillHistory[] {
-  const bytes = readRegularFile(path.resolve(cwd, file), limits.history.most);
-  if ('kind' in bytes) throw new Failure(`the history \`${file}\` cannot be read: ${bytes.reason}.`);
-  const decoded = decodeText(bytes);
-  if ('reason' in decoded) throw new Failure(`the history \`${file}\` cannot be read: it is ${decoded.reason}.`);
+  const source = readValidText(path.resolve(cwd, file), limits.history.most);
+  if (source.kind !== 'text') throw new Failure(`the history \`${file}\` cannot be read: ${source.reason}.`);
   try {
-    return lab.parseHistoryFile(decoded.text).drills;
+    return lab.parseHistoryFile(source.text).drills;
   } catch (error) {
     throw error instanceof lab.LabError ? new Failure(`${file}: ${error.message}`) : error;
   }

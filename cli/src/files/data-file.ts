@@ -3,7 +3,7 @@ import path from 'node:path';
 import { parseData } from '../../../core/text/data';
 import { limits } from '../../../core/text/limits';
 import { lineStarts, positionAt } from '../../../core/text/positions';
-import { disk } from '../../../host/disk';
+import { readValidText } from '../../../host/disk';
 import { Failure } from '../failure';
 import { printable } from '../terminal/text';
 import { relativePath } from './shown-paths';
@@ -29,7 +29,7 @@ export function errorLines<Item>(errors: readonly Item[], lineOf: (error: Item) 
 export function readDataFile(given: string, what: string, cwd: string): DataFile {
   const file = path.resolve(cwd, given);
   const shown = relativePath(cwd, file);
-  const source = disk.read(file);
+  const source = readValidText(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
   const { text } = source;
   const parsed = parseData(file, text);

@@ -1,12 +1,11 @@
-import type { Encoding } from '../../../core/text/encoding';
-import { writeFile } from '../../../host/atomic-write';
-import { bytesOf, reasonOf } from '../../../host/disk';
+import { replaceText } from '../../../host/atomic-write';
+import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 
 /** Writes a file's fixed text. Throws a `Failure` without writing if the file has changed since it was linted. */
-export function writeFixed(file: string, before: string, after: string, encoding: Encoding | undefined, cwd: string): void {
+export function writeFixed(file: string, before: string, after: string, cwd: string): void {
   try {
-    if (writeFile(file, bytesOf(after, encoding), bytesOf(before, encoding), cwd)) return;
+    if (replaceText(file, before, after, cwd)) return;
   } catch (error) {
     throw new Failure(`cannot be written: ${reasonOf(error)}; not fixed`);
   }

@@ -181,7 +181,7 @@ export function readBlobs(
     const size = / blob (\d+)$/.exec(answer.toString('latin1', at, Math.max(start - 1, at)))?.[1];
     if (size === undefined) throw new Failure(`${flag}: git cannot read \`${file}\` at that commit. In a partial clone, fetch it first.`);
     at = start + Number(size) + 1;
-    found.set(file, decode(answer.subarray(start, at - 1)));
+    found.set(file, decode(file, answer.subarray(start, at - 1)));
   }
   return found;
 }

@@ -8,8 +8,8 @@ import { lineEnding } from '../../../core/text/positions';
 import type { SourceText } from '../../../core/workspace/files';
 import { agentsSection, skillMarkdown, skillPaths } from '../../../design/assistant/method';
 import { type Section, sectionsOf } from '../../../design/shared/learnings';
-import { writeFile } from '../../../host/atomic-write';
-import { bytesOf, disk, reasonOf } from '../../../host/disk';
+import { replaceText, writeFile } from '../../../host/atomic-write';
+import { readValidText, reasonOf } from '../../../host/disk';
 import { saveSection } from '../design/knowledge-base';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
@@ -65,8 +65,8 @@ function saveSkill(name: string, cwd: string): string {
   }
   try {
     mkdirSync(path.dirname(file), { recursive: true });
-    const content = old ? bytesOf(text.replaceAll('\n', lineEnding(old.text)), old.encoding) : text;
-    if (writeFile(file, content, old ? bytesOf(old.text, old.encoding) : 'nothing', cwd)) return old ? 'updated.' : 'created.';
+    if (old && replaceText(file, old.text, text.replaceAll('\n', lineEnding(old.text)), cwd)) return 'updated.';
+    if (!old && writeFile(file, text, 'nothing', cwd)) return 'created.';
   } catch (error) {
     throw new Failure(`\`${name}\` cannot be written: ${reasonOf(error)}.`);
   }
@@ -84,7 +84,7 @@ const withChecksum = (text: string): string => `${text}${checksumOpening}${check
 function readIfExists(name: string, cwd: string): SourceText | undefined {
   const file = path.join(cwd, name);
   if (!existsSync(file)) return undefined;
-  const source = disk.read(file);
+  const source = readValidText(file);
   if (source.kind !== 'text') throw new Failure(`\`${name}\` was not changed, because it cannot be read: ${source.reason}.`);
   return source;
 }

@@ -9,7 +9,7 @@ import type { Rule } from '../../../core/lint/rule';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { manifestProblemOf } from '../../../core/project/problem';
 import { getOrCreate } from '../../../core/text/collections';
-import type { Encoding } from '../../../core/text/encoding';
+import type { ByteOrderMark } from '../../../core/text/encoding';
 import { codeOf } from '../../../core/text/livebook';
 import type { ReadResult, SourceText } from '../../../core/workspace/files';
 import { type FixResult, fixAll, safetyOf } from '../../../core/workspace/fixing';
@@ -39,7 +39,7 @@ export type FixMode = 'none' | 'safe' | 'unsafe';
 /** The text of a file before and after its fixes. */
 export interface FixedFile extends FixResult {
   readonly target: Target;
-  readonly encoding: Encoding | undefined;
+  readonly bom: ByteOrderMark | undefined;
 }
 
 export interface LintRun extends SyntaxCoverage {
@@ -241,7 +241,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     group: ReadonlyMap<string, Target>,
     first: ReadonlyMap<string, LintedFile>,
   ): Promise<ReadonlyMap<string, LintedFile>> => {
-    const encodings = new Map([...first.keys()].map((file) => [file, (disk.read(file) as SourceText).encoding]));
+    const marks = new Map([...first.keys()].map((file) => [file, (disk.read(file) as SourceText).bom]));
     const outcome = await fixAll(first, {
       isWanted: (finding, file) => (fixable?.has(file) ?? true) && (fixing === 'unsafe' || safetyOf(finding) === 'safe'),
       isBroken(file, text) {
@@ -258,7 +258,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     });
     for (const [file, target] of group) {
       const fixed = outcome.fixes.get(file);
-      if (fixed) fixes.push({ ...fixed, target, encoding: encodings.get(file) });
+      if (fixed) fixes.push({ ...fixed, target, bom: marks.get(file) });
       if (outcome.refused.has(file)) notes.push({ path: target.shown, message: 'not fixed: the result could not be parsed', fatal: false });
     }
     return outcome.linted;

@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
+import { decodeLossy } from '../../../core/text/encoding';
 import { checkWritable, resolveWriteTarget } from '../../../host/atomic-write';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
@@ -38,7 +39,7 @@ const earlierOutputByFlag: Readonly<Record<string, RegExp>> = {
 function isOtherTrackedFile(flag: string, file: string): boolean {
   // A report in plain text has no mark to recognise it by.
   if (flag === 'output-file' && /\.(?:txt|log)$/i.test(file)) return false;
-  const text = tryOrUndefined(() => statSync(file).isFile() && readFileSync(file, 'utf8').trim());
+  const text = tryOrUndefined(() => statSync(file).isFile() && decodeLossy(readFileSync(file)).trim());
   if (!text || earlierOutputByFlag[flag]?.test(text)) return false;
   const listing = ['ls-files', '--', `:(literal)${path.basename(file)}`];
   return Boolean(tryOrUndefined(() => gitStdout(path.dirname(file), `--${flag}`, listing))?.length);

@@ -6,6 +6,7 @@ import { Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
 import { type BaseLanguageClient, DidChangeWatchedFilesNotification, FileChangeType } from 'vscode-languageclient';
 import { configurationEdits } from '../../../core/workspace/configuration-edit';
 import type { ConfigurationChange, ConfigureArguments } from '../../../core/workspace/protocol';
+import { checkDecoded } from '../workspace/files';
 import { exists } from '../workspace/folders';
 
 export async function configure(client: BaseLanguageClient, { uri, change }: ConfigureArguments): Promise<void> {
@@ -27,6 +28,7 @@ async function createConfigurationFile(file: Uri, change: ConfigurationChange): 
 
 async function editAndSave(file: Uri, change: ConfigurationChange): Promise<void> {
   const document = await workspace.openTextDocument(file);
+  await checkDecoded(document);
   const edits = configurationEdits(document.getText(), change);
   if (!edits) throw new Error('it has errors. Correct them, and try again.');
   const edit = new WorkspaceEdit();

@@ -20,7 +20,7 @@ import type { Outcome } from '../workspace/knowledge-base';
 import { chooseProjectOrFolder } from '../workspace/projects';
 import { judgedIn, outlookIn } from './analysis';
 import { showDiff, showNextSteps } from './documents';
-import { hasDecodingErrors, projectOf, textOf } from './project';
+import { projectOf, textOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
 export function stateBeforeCodeKey({ app }: ProjectFacts, { module }: GeneratedCode): string {
@@ -57,9 +57,6 @@ export async function previewGeneratedFiles(
   const conflict = conflictIn(changes, code.naming?.free);
   if (conflict) return void window.showErrorMessage(`Nothing was created: ${conflict}`, diffButton).then((choice) => choice?.run());
 
-  for (const { path, before } of edited)
-    if (await hasDecodingErrors(uriOf(path), before))
-      return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
   const paths = (files: readonly { readonly path: string }[]) => [...new Set(files.map(({ path }) => path))].join(', ');
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
   const hasMixFile = project.files.has('mix.exs');

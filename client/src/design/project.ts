@@ -1,7 +1,7 @@
 /** Locates and reads the workspace's Mix project for the design wizard. */
 
 import { Uri, workspace } from 'vscode';
-import { decodeLossy, decodeText } from '../../../core/text/encoding';
+import { decodeLossy } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../workspace/folders';
@@ -34,12 +34,6 @@ export async function projectOf(root?: Uri): Promise<ProjectFacts> {
 export function parseProjectUri(uri: unknown): Uri | undefined {
   const root = typeof uri === 'string' ? Uri.joinPath(Uri.parse(uri), '.') : undefined;
   return root && workspace.getWorkspaceFolder(root) && root;
-}
-
-/** Whether the editor could not decode a file, so that saving it would replace some of its characters. */
-export async function hasDecodingErrors(file: Uri, text: string): Promise<boolean> {
-  if (!text.includes('\uFFFD')) return false;
-  return 'reason' in decodeText(await workspace.fs.readFile(file));
 }
 
 /** Returns the file's text, including unsaved changes, or undefined if it does not exist. */

@@ -2,6 +2,7 @@
 import { Range, type SnippetTextEdit, type TextDocument, TextEdit, type Uri, WorkspaceEdit, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { lineEnding, minimalEditBetween } from '../../../core/text/positions';
+import { checkDecoded } from '../workspace/files';
 import { exists } from '../workspace/folders';
 
 export interface FileChange {
@@ -19,6 +20,7 @@ export interface FileState extends FileChange {
   readonly onDisk: string | undefined;
 }
 
+/** Throws if a file has invalid bytes. */
 export function readFileStates(changes: readonly FileChange[]): Promise<readonly FileState[]> {
   return Promise.all(
     changes.map(async (change) => {
@@ -27,7 +29,9 @@ export function readFileStates(changes: readonly FileChange[]): Promise<readonly
       if (workspace.fs.isWritableFileSystem(uri.scheme) === undefined)
         return { ...change, document: workspace.textDocuments.find((open) => `${open.uri}` === `${uri}`), onDisk: undefined };
       if (!(await exists(uri))) return { ...change, document: undefined, onDisk: undefined };
-      return { ...change, document: await workspace.openTextDocument(uri), onDisk: decodeLossy(await workspace.fs.readFile(uri)) };
+      const document = await workspace.openTextDocument(uri);
+      await checkDecoded(document);
+      return { ...change, document, onDisk: decodeLossy(await workspace.fs.readFile(uri)) };
     }),
   );
 }

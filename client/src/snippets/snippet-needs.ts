@@ -31,7 +31,7 @@ import { section } from '../../../design/show/evaluation';
 import { localClusterButton } from '../cluster/offer';
 import { outlookIn } from '../design/analysis';
 import { showNextSteps } from '../design/documents';
-import { hasDecodingErrors, textOf } from '../design/project';
+import { textOf } from '../design/project';
 import { showPreview } from '../preview/preview';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
@@ -161,9 +161,6 @@ function commandFor({ uri, matches, files }: Offer): Command {
 export async function previewOffer(offer: Offer, action: string, title = action.replace('…', '')): Promise<Outcome | undefined> {
   const folder = Uri.joinPath(offer.root, offer.folder);
   const changes = await changesFor(offer, (path) => textOf(Uri.joinPath(folder, path)));
-  for (const { path, before } of changes.edited)
-    if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
-      return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const outlook = edits.length > 0 ? outlookNotes(await outlookIn(folder, edits), true) : [];
   const steps = [...offer.notes, ...outlook, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];

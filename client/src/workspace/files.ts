@@ -1,8 +1,8 @@
 /** Reads files and lists folders for the server, which has no file access in a browser or a virtual workspace. */
 
-import { type Disposable, FileType, Uri, workspace } from 'vscode';
+import { type Disposable, FileType, type TextDocument, Uri, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { decodeText } from '../../../core/text/encoding';
+import { decodeFile, decodeText } from '../../../core/text/encoding';
 import { maxFileSize } from '../../../core/workspace/files';
 import { type DirectoryEntry, type FileContent, type FileParams, listDirectory, readFile } from '../../../core/workspace/protocol';
 
@@ -28,7 +28,7 @@ async function listFolderEntries(folder: Uri): Promise<readonly DirectoryEntry[]
 
 async function readFileContent(file: Uri): Promise<FileContent | null> {
   try {
-    const decoded = decodeText(await readRegularFile(file));
+    const decoded = decodeFile(file.path, await readRegularFile(file));
     return 'text' in decoded ? decoded.text : decoded;
   } catch {
     return null;
@@ -45,4 +45,11 @@ export async function readRegularFile(file: Uri): Promise<Uint8Array> {
   if ((type & FileType.File) === 0) throw new Error(`${name} is not a regular file.`);
   if (size > maxFileSize) throw new Error(`${name} is larger than 2 MiB.`);
   return workspace.fs.readFile(file);
+}
+
+/** Throws if the editor could not decode a document's file, so that saving it would replace some of its characters. */
+export async function checkDecoded(document: TextDocument): Promise<void> {
+  if (!document.getText().includes('\uFFFD')) return;
+  const stored = decodeText(await workspace.fs.readFile(document.uri));
+  if ('reason' in stored) throw new Error(`${workspace.asRelativePath(document.uri)} is ${stored.reason}. Save it as UTF-8.`);
 }

@@ -1,7 +1,7 @@
 /** Writes sections to a folder's knowledge base (a Markdown file), as undoable editor edits. */
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
-import { decodeLossy, decodeText, type Encoding, encodeText } from '../../../core/text/encoding';
+import { type ByteOrderMark, decodeLossy, decodeText, isUtf16, withMark } from '../../../core/text/encoding';
 import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
@@ -76,8 +76,9 @@ async function updateKnowledgeBase(file: Uri, shown: string, section: Section): 
     // The editor's copy may be stale if another program has changed the file.
     if (normalizeText(stored.text) !== normalizeText(document.getText()))
       return { done: false, text: concurrentChangeMessage(shown), file };
-    // Bypass the editor, which would normalise mixed line endings.
-    if (hasMixedLineEndings(stored.text)) return await updateKnowledgeBaseOnDisk(file, shown, stored.text, stored.encoding, section);
+    // Bypass the editor, which would normalise mixed line endings, and keep UTF-16.
+    if (hasMixedLineEndings(stored.text) || isUtf16(stored.bom))
+      return await updateKnowledgeBaseOnDisk(file, shown, stored.text, stored.bom, section);
   }
   const result = upsert(document.getText(), section);
   const { edits } = result;
@@ -100,13 +101,19 @@ async function updateKnowledgeBase(file: Uri, shown: string, section: Section): 
   };
 }
 
-async function updateKnowledgeBaseOnDisk(file: Uri, shown: string, stored: string, encoding: Encoding, section: Section): Promise<Outcome> {
+async function updateKnowledgeBaseOnDisk(
+  file: Uri,
+  shown: string,
+  stored: string,
+  bom: ByteOrderMark | undefined,
+  section: Section,
+): Promise<Outcome> {
   const result = upsert(stored, section);
   const { text } = result;
   const said = describeUpsert(result, section, shown);
   if (text === stored) return { done: true, text: said, file };
   if (decodeLossy(await readRegularFile(file)) !== stored) return { done: false, text: concurrentChangeMessage(shown), file };
-  await workspace.fs.writeFile(file, encodeText(text, encoding));
+  await workspace.fs.writeFile(file, new TextEncoder().encode(withMark(text, bom)));
   return { done: true, text: said, file };
 }
 
@@ -115,7 +122,7 @@ function concurrentChangeMessage(shown: string): string {
 }
 
 function normalizeText(text: string): string {
-  return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+  return text.replace(/\r\n?/g, '\n');
 }
 
 function hasMixedLineEndings(text: string): boolean {

@@ -43,7 +43,7 @@ const importBoundaries: readonly ImportBoundary[] = [
     name: 'core imports itself and a few libraries that need no host',
     files: /^core\//,
     allows: only(
-      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|ignore|jsonc-parser|marked|netsplit:rule-pages|toml-eslint-parser|web-tree-sitter|yaml)$/,
+      /^core\/|\.wasm$|^@(?:exodus\/bytes|noble\/hashes)\/|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|ignore|jsonc-parser|marked|netsplit:rule-pages|toml-eslint-parser|web-tree-sitter|yaml)$/,
     ),
     refuses: [
       ['core/text/data', 'node:fs'],

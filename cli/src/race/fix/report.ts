@@ -87,9 +87,7 @@ export async function reportFixes(
 
   if (fixing.printsPatch) {
     for (const { path: file, before, after } of files)
-      host.stdout.write(
-        patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
-      );
+      host.stdout.write(patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after }, host));
     for (const text of [
       ...provenFixParagraphs(attempts, 'Would fix', noColours),
       ...unprovenFixParagraphs(attempts, noColours, shown, true),

@@ -10,7 +10,7 @@ import { mergeEditedFiles } from './write';
 /** Saves the proven edits and the drafts of `fixes`. Returns a note on where they are and how far they were checked, if there are any. */
 export function saveUnapplied(fixes: readonly Fix[], shown: PathFormatter, env: Host['env']): string | undefined {
   const patch = mergeEditedFiles(fixes, true)
-    .map(({ path, before, after }) => unifiedDiff({ target: { file: path, shown: shown(path) }, before, after, encoding: undefined }))
+    .map(({ path, before, after }) => unifiedDiff({ target: { file: path, shown: shown(path) }, before, after }))
     .join('');
   if (patch === '') return undefined;
   const file = keepFullReport(patch, env, 'patch');

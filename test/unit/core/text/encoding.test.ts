@@ -1,41 +1,47 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
-import { decodeText, encodeText } from '../../../../core/text/encoding';
+import { decodeFile, decodeText } from '../../../../core/text/encoding';
 
-const text = 'name: "café 😀"\r\nreplicas: 3\n';
-const bytesByEncoding = {
-  'utf-8': Buffer.from(text),
-  'utf-8-bom': Buffer.from(`\uFEFF${text}`),
-  'utf-16le': Buffer.from(text, 'utf16le'),
-  'utf-16le-bom': Buffer.from(`\uFEFF${text}`, 'utf16le'),
-  'utf-16be': Buffer.from(text, 'utf16le').swap16(),
-  'utf-16be-bom': Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-};
+const text = 'name: "café 😀 \uFFFD"\r\nreplicas: 3\n';
+const marked = `\uFEFF${text}`;
+const utf16 = Buffer.from(marked, 'utf16le');
+const latin1 = Buffer.from('a\nb\n# café\nc\n', 'latin1');
+const invalid = { reason: 'not UTF-8 (invalid byte on line 3)' };
 
-test('UTF-8 and UTF-16 are decoded, with and without a byte order mark', () => {
-  for (const [encoding, bytes] of Object.entries(bytesByEncoding)) assert.deepEqual(decodeText(bytes), { text, encoding });
-  assert.deepEqual(decodeText(Buffer.alloc(0)), { text: '', encoding: 'utf-8' });
+test('a byte order mark chooses the encoding, and is not part of the text', () => {
+  assert.deepEqual(decodeText(Buffer.from(text)), { text });
+  assert.deepEqual(decodeText(Buffer.from(marked)), { text, bom: 'utf-8' });
+  assert.deepEqual(decodeText(utf16), { text, bom: 'utf-16le' });
+  assert.deepEqual(decodeText(Buffer.from(utf16).swap16()), { text, bom: 'utf-16be' });
+  assert.deepEqual(decodeText(Buffer.from(`\uFEFF${marked}`)), { text: marked, bom: 'utf-8' });
+  assert.deepEqual(decodeText(Buffer.alloc(0)), { text: '' });
 });
 
-test('other encodings and binary data are rejected with a reason', () => {
-  for (const [bytes, reason] of [
-    [Buffer.from('a\nb\n# café\nc\n', 'latin1'), 'not UTF-8 (invalid byte on line 3)'],
-    [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'UTF-32, not UTF-8 or UTF-16'],
-    [bytesByEncoding['utf-16le-bom'].subarray(0, -1), 'not valid UTF-16'],
-    [bytesByEncoding['utf-16be-bom'].subarray(0, -1), 'not valid UTF-16'],
-    [Buffer.from('text\0with a NUL.'), 'binary'],
-    [Buffer.from([0x61, 0, 1, 0, 2, 0, 0x62, 0]), 'binary'],
-  ] as const)
-    assert.deepEqual(decodeText(bytes), { reason });
-});
-
-test('decoding and then encoding returns the same bytes', () => {
-  const pieces = fc.constantFrom([0xff, 0xfe], [0xfe, 0xff], [0xef, 0xbb, 0xbf], [0x61, 0], [0, 0x61], [0x61], [0xc3, 0xa9], [0x3d, 0xd8]);
-  const property = fc.property(fc.array(pieces, { maxLength: 6 }), (parts) => {
-    const bytes = Buffer.from(parts.flat());
-    const decoded = decodeText(bytes);
-    if ('text' in decoded) assert.deepEqual(Buffer.from(encodeText(decoded.text, decoded.encoding)), bytes);
+test('other encodings and binary data are refused with a reason', () => {
+  assert.deepEqual(decodeText(latin1), invalid);
+  assert.deepEqual(decodeText(Buffer.from('\uFEFFa\nb', 'utf16le').subarray(0, -1)), {
+    reason: 'not valid UTF-16 (invalid byte on line 2)',
   });
-  fc.assert(property, { seed: 1, numRuns: 3000 });
+  for (const bytes of [utf16.subarray(2), Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), Buffer.from('text\0with a NUL.')])
+    assert.deepEqual(decodeText(bytes), { reason: 'binary, UTF-32, or UTF-16 without a byte order mark' });
+});
+
+test('Elixir source must be UTF-8', () => {
+  for (const path of ['lib/a.ex', 'mix.exs', 'mix.lock', 'a.livemd']) {
+    assert.deepEqual(decodeFile(path, Buffer.from(marked)), { text, bom: 'utf-8' });
+    assert.deepEqual(decodeFile(path, utf16), { reason: 'not UTF-8, which Elixir requires' });
+    assert.deepEqual(decodeFile(path, latin1), invalid);
+  }
+});
+
+test("Netsplit's own files may be UTF-16, but must be valid", () => {
+  for (const path of ['.netsplit.json', 'test/netsplit/a.race.exs', 'test/netsplit/a.drill.exs']) {
+    assert.deepEqual(decodeFile(path, utf16), { text, bom: 'utf-16le' });
+    assert.deepEqual(decodeFile(path, latin1), invalid);
+  }
+});
+
+test('other files are read despite invalid bytes', () => {
+  for (const path of ['Dockerfile', '.gitignore', 'rel/vm.args.eex'])
+    assert.deepEqual(decodeFile(path, latin1), { text: 'a\nb\n# caf\uFFFD\nc\n' });
 });
