@@ -6,7 +6,6 @@ export { judge } from './drill/judge/judge';
 export { htmlOf } from './drill/picture/document';
 export { pictureOf } from './drill/picture/picture';
 export { drillFileOf } from './drill/saved/drill-file';
-export { parseHistoryFile } from './drill/saved/history-file';
 export { drillFilesIn, findDrillFiles, planDrillFiles, planExpressions } from './drill/written';
 export { LabError } from './error';
 export { openLab } from './lab';
@@ -17,3 +16,6 @@ export { findRaceFiles, planCalls, planFiles, raceFilesIn } from './race/written
 export { drillFromTests } from './two-nodes/drill';
 export { verdictOf } from './verify/verdict';
 export { verify } from './verify/verify';
+
+/** Loaded on demand, because building its schema would slow the start of every run. */
+export const loadHistoryFile = (): Promise<typeof import('./drill/saved/history-file')> => import('./drill/saved/history-file');

@@ -103,7 +103,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
   // A history can be rendered outside its project. Its paths are then shown as they were recorded.
   if (saved !== undefined)
-    return reportDrills({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
+    return reportDrills({ root: project.root ?? project.directory, histories: await readHistory(saved, cwd, lab) }, parsed, host, labRun);
 
   const draft = parsed.has('finding') ? await draftOfFinding(parsed, project.requireRoot(), host) : undefined;
   const files = draft ? [draft.argument] : drillFilesOf(parsed, labRun, cwd);

@@ -33,11 +33,12 @@ export function historyText(drills: readonly DrillHistory[]): string {
   return `${JSON.stringify({ format: 'netsplit-drill-history', version: 6, drills } satisfies HistoryFile)}\n`;
 }
 
-export function readHistory(file: string, cwd: string, lab: typeof Lab): readonly DrillHistory[] {
+export async function readHistory(file: string, cwd: string, lab: typeof Lab): Promise<readonly DrillHistory[]> {
   const source = readValidText(path.resolve(cwd, file), limits.history.most);
   if (source.kind !== 'text') throw new Failure(`the history \`${file}\` cannot be read: ${source.reason}.`);
+  const { parseHistoryFile } = await lab.loadHistoryFile();
   try {
-    return lab.parseHistoryFile(source.text).drills;
+    return parseHistoryFile(source.text).drills;
   } catch (error) {
     throw error instanceof lab.LabError ? new Failure(`${file}: ${error.message}`) : error;
   }

@@ -1,4 +1,7 @@
 /** Parses a saved history. Every field is validated, so that the oracles and the picture can trust the types. */
+import * as z from 'zod/mini';
+import { array, object, exactOptional as optional } from 'zod/mini';
+import { toDotPath } from 'zod/v4/core';
 import { LabError } from '../../error';
 import type {
   DrillEvent,
@@ -12,35 +15,31 @@ import type {
   Process,
   Timeline,
 } from '../../history/drill';
-import type { Link } from '../../history/links';
 import type { Place } from '../../history/place';
 import { withResultClasses } from './older-results';
 import { SecretMasker } from './secrets';
-import {
-  array,
-  boolean,
-  number,
-  object,
-  oneOf,
-  optional,
-  record,
-  refine,
-  string,
-  taggedUnion,
-  unionByField,
-  ValidationError,
-  type Validator,
-} from './shape';
 
 const currentFormatVersion = 6;
 
-const safeInteger = refine(number, Number.isSafeInteger, 'an integer');
-const positiveInteger = refine(safeInteger, (value) => value > 0, 'a positive integer');
-const time = refine(number, (value) => value >= 0 && value < 1e10, 'a time in milliseconds');
-const place: Validator<Place> = object({ path: string, line: safeInteger, old: optional(object({ path: string, line: safeInteger })) });
+const [string, number, boolean] = [z.string(), z.number(), z.boolean()];
+const oneOf = <const Values extends readonly (string | number)[]>(...values: Values) => z.literal(values);
+
+/** A union whose members differ in the value of one field. Unlike in `discriminatedUnion`, a missing member is a type error. */
+function taggedUnion<T extends Record<Tag, string>, Tag extends string>(
+  tag: Tag,
+  members: { [Name in T[Tag]]: z.ZodMiniType<Omit<Extract<T, Record<Tag, Name>>, Tag>> & Pick<z.ZodMiniObject, 'shape'> },
+): z.ZodMiniType<T> {
+  const tagged = Object.keys(members).map((name) => object({ [tag]: z.literal(name), ...members[name as T[Tag]].shape }));
+  return z.discriminatedUnion(tag, tagged as [z.ZodMiniObject]) as z.ZodMiniType<T>;
+}
+
+const safeInteger = number.check(z.refine(Number.isSafeInteger, 'an integer'));
+const positiveInteger = safeInteger.check(z.positive('a positive integer'));
+const time = number.check(z.gte(0, 'a time in milliseconds'), z.lt(1e10, 'a time in milliseconds'));
+const place: z.ZodMiniType<Place> = object({ path: string, line: safeInteger, old: optional(object({ path: string, line: safeInteger })) });
 const optionalPlace = optional(place);
 const strings = array(string);
-const link = refine(strings, ({ length }) => length === 2, 'two nodes') as Validator<Link>;
+const link = z.tuple([string, string], 'two nodes');
 const scenario = oneOf(
   'boot',
   'boot-together',
@@ -61,19 +60,22 @@ const scenario = oneOf(
 const optionalVersion = optional(oneOf('old', 'new'));
 
 const elements = optional(object({ count: safeInteger, some: strings }));
-const observation: Validator<Observation> = unionByField<Observation>({
-  digest: object({
-    text: string,
-    digest: string,
-    unshared: elements,
-    lost: elements,
-    added: elements,
-    differsOnlyInNodes: optional(boolean),
-    nodes: optional(record(object({ text: string, digest: string }))),
-  }),
-  values: object({ values: array(number) }),
-  error: object({ error: string }),
-});
+const observation: z.ZodMiniType<Observation> = z.union(
+  [
+    object({
+      text: string,
+      digest: string,
+      unshared: elements,
+      lost: elements,
+      added: elements,
+      differsOnlyInNodes: optional(boolean),
+      nodes: optional(z.record(string, object({ text: string, digest: string }))),
+    }),
+    object({ values: array(number) }),
+    object({ error: string }),
+  ],
+  'a valid observation: a text with its digest, values, or an error',
+);
 
 const resultClass = optional(
   object({
@@ -83,7 +85,7 @@ const resultClass = optional(
   }),
 );
 
-const process: Validator<Process> = object({
+const process: z.ZodMiniType<Process> = object({
   module: string,
   place: optionalPlace,
   temporary: optional(boolean),
@@ -93,11 +95,11 @@ const process: Validator<Process> = object({
   waits: optional(object({ id: string, on: optional(string), place: optionalPlace })),
 });
 
-const look: Validator<Look> = object({
+const look: z.ZodMiniType<Look> = object({
   peers: strings,
   names: array(object({ registry: oneOf('global', 'horde', 'syn', 'swarm', 'oban', 'ra', 'role'), name: string, pid: string })),
   views: array(object({ kind: oneOf('pg', 'horde', 'tracker', 'mnesia', 'ra'), name: string, members: strings })),
-  processes: record(process),
+  processes: z.record(string, process),
   broken: strings,
   unread: strings,
   tooling: optional(strings),
@@ -149,7 +151,7 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     tickMs: optional(time),
   }),
   clock: object({ at: time, node: string, offsetMs: number }),
-  look: object({ at: time, since: time, answered: strings, changed: record(look) }),
+  look: object({ at: time, since: time, answered: strings, changed: z.record(string, look) }),
   report: object({ at: time, node: string, report }),
   fence: object({ at: time, node: string, target: string, host: optional(string), from: optional(string), blocksCalls: boolean }),
   setup: object({ at: time, node: string }),
@@ -196,16 +198,14 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
   judged: object({ at: time, since: time, settled: boolean }),
 });
 
-const timeline: Validator<Timeline> = object({
+const timeline: z.ZodMiniType<Timeline> = object({
   repetition: safeInteger,
-  events: refine(
-    array((value) => withResultClasses(event(value))),
-    (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)),
-    'in the order of time',
+  events: array(z.pipe(event, z.transform(withResultClasses))).check(
+    z.refine((events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
   ),
 });
 
-const invariant: Validator<Invariant> = object({
+const invariant: z.ZodMiniType<Invariant> = object({
   kind: oneOf('at-most-one', 'always', 'eventually', 'unique-name'),
   name: string,
   place: optionalPlace,
@@ -214,11 +214,11 @@ const invariant: Validator<Invariant> = object({
 });
 const expression = optional(object({ text: string, target: optionalPlace, own: optional(boolean) }));
 
-const outline: Validator<DrillOutline> = object({
+const outline: z.ZodMiniType<DrillOutline> = object({
   id: string,
   name: string,
   place: optionalPlace,
-  nodes: refine(positiveInteger, (nodes) => nodes <= 1000, 'a number of nodes'),
+  nodes: positiveInteger.check(z.lte(1000, 'a number of nodes')),
   split: array(positiveInteger),
   scenarios: array(scenario),
   repeat: positiveInteger,
@@ -243,7 +243,7 @@ const outline: Validator<DrillOutline> = object({
 
 const omissions = array(object({ name: string, reason: string }));
 
-const history: Validator<DrillHistory> = object({
+const history: z.ZodMiniType<DrillHistory> = object({
   drill: outline,
   settle: object({ ms: time, because: string }),
   landmarks: object({
@@ -287,7 +287,7 @@ const history: Validator<DrillHistory> = object({
   stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
 });
 
-const file: Validator<HistoryFile> = object({
+const file: z.ZodMiniType<HistoryFile> = object({
   format: oneOf('netsplit-drill-history'),
   version: oneOf(1, 2, 3, 4, 5, currentFormatVersion),
   drills: array(history),
@@ -304,18 +304,25 @@ export function parseHistoryFile(text: string): HistoryFile {
       `This drill history has version ${head.version}, and this Netsplit reads version ${currentFormatVersion}. Update Netsplit.`,
     );
   }
-  try {
-    const checked = file(json);
-    return { ...checked, drills: checked.drills.map((drill) => new SecretMasker().hideIn(drill)) };
-  } catch (error) {
-    if (!(error instanceof ValidationError)) throw error;
-    throw new LabError(`This drill history is damaged: ${error.path.replace(/^\./, '')} must be ${error.message}. Run the drill again.`);
-  }
+  const { data, error } = file.safeParse(json, { error: expectationOf });
+  if (data) return { ...data, drills: data.drills.map((drill) => new SecretMasker().hideIn(drill)) };
+  const [{ path, message }] = error.issues as [z.core.$ZodIssue];
+  throw new LabError(`This drill history is damaged: ${toDotPath(path)} must be ${message}. Run the drill again.`);
+}
+
+/** Completes "the field must be …". */
+function expectationOf(issue: z.core.$ZodRawIssue): string | undefined {
+  if (issue.code === 'invalid_value') return `one of ${issue.values.join(', ')}`;
+  if (issue.code === 'invalid_union' && Array.isArray(issue.options)) return `one of ${issue.options.join(', ')}`;
+  if (issue.code !== 'invalid_type') return undefined;
+  const names: Readonly<Record<string, string>> = { boolean: 'true or false', array: 'a list', object: 'an object', record: 'an object' };
+  return names[issue.expected] ?? `a ${issue.expected}`;
 }
 
 function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''));
+    // A field that is null counts as absent.
+    return JSON.parse(text, (_, value) => value ?? undefined);
   } catch {
     const what = text.includes('netsplit-drill-history') ? 'This drill history is damaged or incomplete' : 'This is not a drill history';
     throw new LabError(`${what}: it is not valid JSON. \`netsplit drill --history PATH\` writes one.`);

@@ -17,6 +17,10 @@ test('a history is read back unchanged', () => {
   assert.deepEqual(parseHistoryFile(text), file);
 });
 
+test('null counts as absent, and unknown fields are dropped', () => {
+  assert.deepEqual(parseHistoryFile(JSON.stringify({ ...file, drills: [{ ...history, stopped: null, later: 1 }] })), file);
+});
+
 test('a foreign, newer or damaged file is refused with the reason', () => {
   const refusals: readonly (readonly [string, RegExp])[] = [
     ['', /not a drill history: it is not valid JSON/],
@@ -25,6 +29,8 @@ test('a foreign, newer or damaged file is refused with the reason', () => {
     [text.slice(0, 500), /damaged or incomplete/],
     [JSON.stringify({ ...file, version: 7, drills: 0 }), /has version 7, .* Update Netsplit/],
     [text.replace('"state":"up"', '"state":"down"'), /damaged: drills\[0\]\.control\.events\[1\]\.state must be one of booting, up/],
+    [text.replace('"type":"node"', '"type":"nod"'), /control\.events\[\d+\]\.type must be one of scenario, scenario-end, /],
+    [text.replace('"nodes":3', '"nodes":"3"'), /drills\[0\]\.drill\.nodes must be a number/],
     [text.replace('"at":1}', '"at":99999}'), /control\.events must be in the order of time/],
   ];
   for (const [given, message] of refusals) assert.throws(() => parseHistoryFile(given), { name: 'LabError', message });
