@@ -6,6 +6,7 @@ defmodule Gifts.Blocklist do
   @spec add(integer) :: :ok | {:error, term}
   def add(id) do
     Repo.insert_all("blocks", [%{card_id: id}], on_conflict: :nothing)
+    Gifts.Blocklist.Copy.put(id)
     Phoenix.PubSub.broadcast(Gifts.PubSub, "blocks", {:blocked, id})
   end
 

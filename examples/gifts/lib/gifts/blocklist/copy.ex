@@ -8,17 +8,20 @@ defmodule Gifts.Blocklist.Copy do
   @spec all() :: [integer]
   def all, do: :ets.select(__MODULE__, [{{:"$1"}, [], [:"$1"]}])
 
+  @spec put(integer) :: true
+  def put(id), do: :ets.insert(__MODULE__, {id})
+
   @impl true
   def init(nil) do
     Phoenix.PubSub.subscribe(Gifts.PubSub, "blocks")
-    :ets.new(__MODULE__, [:named_table, :ordered_set])
-    :ets.insert(__MODULE__, Enum.map(Gifts.Blocklist.stored(), &{&1}))
+    :ets.new(__MODULE__, [:named_table, :public, :ordered_set])
+    Enum.each(Gifts.Blocklist.stored(), &put/1)
     {:ok, nil}
   end
 
   @impl true
   def handle_info({:blocked, id}, nil) do
-    :ets.insert(__MODULE__, {id})
+    put(id)
     {:noreply, nil}
   end
 end
