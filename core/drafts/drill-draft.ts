@@ -2,10 +2,12 @@
  * Generates a drill file that tries to reproduce a finding. Parts that cannot be inferred from the code become
  * TODO placeholders.
  */
+
 import type { Code } from '../analysis/summaries/project-code';
 import { definitionOf } from '../analysis/values/data-flow';
 import { callsIn, type FileFacts, type ModuleDef, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { scopedRegistries } from '../libraries/functions';
 import type { LintFinding } from '../lint/linter';
 import { nameOfStart, registrationsIn } from '../project/usage/cluster-names';
 import { fileStemOf } from '../text/elixir';
@@ -211,18 +213,16 @@ function draftMnesiaDrill({ subject }: FindingSite, claim: string, faults: reado
  */
 function registeredNameSource({ file, module, range }: FindingSite): string | undefined {
   if (!module) return undefined;
-  // For libraries with several registries or scopes, a drill identifies a name as `{registry, key}`.
-  const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';
   const names = [
     ...registrationsIn(file, module).map(({ call, registry, name }) => ({
       call,
-      parts: isScoped(registry) ? call.args.slice(0, call.args.indexOf(name) + 1) : [name],
+      parts: scopedRegistries.includes(registry) ? call.args.slice(0, call.args.indexOf(name) + 1) : [name],
     })),
     ...callsIn(file, module).flatMap((call) => {
       const name = nameOfStart(file, call);
       if (!name) return [];
       const term = definitionOf(file, name.term);
-      return { call, parts: isScoped(name.registry) && term.kind === 'tuple' ? term.items.slice(0, 2) : [term] };
+      return { call, parts: scopedRegistries.includes(name.registry) && term.kind === 'tuple' ? term.items.slice(0, 2) : [term] };
     }),
   ];
   const distance = ({ call }: (typeof names)[number]) => (contains(call.range, range) ? 0 : Math.abs(call.range.start - range.start));

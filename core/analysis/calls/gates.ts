@@ -112,7 +112,7 @@ const getsGatesFromMacro = (code: Code, module: ModuleDef): boolean =>
         ({ name }) => name === '__using__' || isAtom(use.options, name),
       );
       return (
-        home && macros?.some(({ clauses }) => clauses.some(({ clause }) => /^\s*(?:plug|on_mount)\b/m.test(textOf(home, clause.range))))
+        home && macros?.some(({ clauses }) => clauses.some(({ clause }) => /^[ \t]*(?:plug|on_mount)\b/m.test(textOf(home, clause.range))))
       );
     }),
   );
