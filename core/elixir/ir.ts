@@ -442,7 +442,7 @@ export const bothOrders = ({ left, right }: { readonly left: Expr; readonly righ
 export const arrowValuesOf = ({ steps }: With | For): readonly Expr[] => steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
 
 /** Returns `Module.function` for a call or capture (`undefined.function` if the module is unknown), and `''` for anything else. */
-export const calledName = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
+export const calledName = (e: Expr | undefined): string => (e?.kind === 'call' || e?.kind === 'capture' ? `${e.module}.${e.name}` : '');
 
 /** Whether `e` is a `for`, or a call to `Enum` or `Stream`. */
 export const isEnumeration = (e: Expr): boolean => e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));

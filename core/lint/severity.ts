@@ -14,9 +14,9 @@
  * Nothing else lowers a finding. In particular, uncalled functions are reported as usual: code is written before it is called.
  */
 
+import { worksOnOneNode } from '../analysis/nodes/one-node-calls';
 import { roleOf } from '../analysis/sources/file-role';
 import { codeAround } from '../analysis/summaries/project-code';
-import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
@@ -104,7 +104,8 @@ function fileIndicatesCluster(file: FileFacts, project: ProjectFacts): boolean {
 const callsDistribution = onceFor((file: FileFacts): boolean =>
   file.exprs.some(
     (e) =>
-      e.kind === 'call' && (distributionModules.has(e.module ?? '') ? !isLocalLock(file, e) : e.module === ':erlang' && e.name === 'nodes'),
+      e.kind === 'call' &&
+      (distributionModules.has(e.module ?? '') ? !worksOnOneNode(file, e) : e.module === ':erlang' && e.name === 'nodes'),
   ),
 );
 

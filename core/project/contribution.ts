@@ -1,11 +1,12 @@
 /** Collects cluster facts from the project's code. A text search first narrows down the files to parse. */
 
+import { worksOnOneNode } from '../analysis/nodes/one-node-calls';
 import { isTestOrScript } from '../analysis/sources/file-role';
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Code, onceForName } from '../analysis/summaries/project-code';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { textOf } from '../analysis/values/evaluation/value';
-import { isExemptByArgument, isLocalLock } from '../analysis/values/lock-arguments';
+import { isExemptByArgument } from '../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { keywordPair } from '../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, splitName } from '../libraries/functions';
@@ -80,7 +81,7 @@ function clusterSignsInFile(file: FileFacts): ProjectFacts['signs'] {
   if (isTestOrScript(file.path)) return [];
   return [...new Set([...file.calls.keys(), ...file.captures.keys()])].flatMap((name) => {
     if (!clusterOnlyFunctions.has(name)) return [];
-    const call = file.calls.get(name)?.find((each) => !isLocalLock(file, each) && !isExemptByArgument(each));
+    const call = file.calls.get(name)?.find((each) => !worksOnOneNode(file, each) && !isExemptByArgument(each));
     const range = call?.callee ?? file.captures.get(name)?.[0]?.range;
     return range ? { what: name, path: file.path, range } : [];
   });

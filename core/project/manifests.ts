@@ -36,7 +36,8 @@ export function isElixir(path: string): boolean {
 export const isTemplate = (path: string): boolean => /(?:^|\/)lib\/.*\.[hl]?eex$/.test(path) && manifestKindOf(path) === undefined;
 
 /** A project keeps only the templates that match this, so that a change to any other does not outdate its findings. */
-export const nodeLocalCallPattern = /\bRegistry(?:\.[a-z]|, *\{)|\bProcess\.(?:alive\?|info)|Supervisor\.\w+_child/;
+export const nodeLocalCallPattern =
+  /\bRegistry(?:\.[a-z]|, *\{)|\bProcess\.(?:alive\?|info)|Supervisor\.\w+_child|monotonic_time|read_timer|:ets\./;
 
 export type LintFileType = 'elixir' | 'manifest';
 

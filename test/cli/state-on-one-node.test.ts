@@ -93,6 +93,33 @@ test('--fix leaves the edit alone, and --apply-suggestion applies it with its ca
   assert.doesNotMatch(read(cwd, 'lib/app.ex'), /Registry/);
 });
 
+test('the edit adds no sign of a cluster, which would turn information into warnings', async (t) => {
+  const client = `def up?(id), do: Enum.any?(Registry.lookup(Names, id), fn {pid, _} -> Process.alive?(pid) end)
+  def size, do: Registry.count(Names)
+  def start_link`;
+  const cwd = directory(t, {
+    ...project,
+    'mix.exs': project['mix.exs'].replace('{:libcluster, "~> 3.5"}', ''),
+    'lib/game.ex': server('Game').replace('def start_link', client) + server('Chat').replace('{Names,', '{Chats,'),
+    'lib/page.ex': page('{Game.open(id), Chat.open(id)}', '{Game.add(id, item), Chat.add(id, item)}'),
+  });
+  await netsplit(['check', '--apply-suggestion', 'lib/game.ex:7'], { cwd });
+  assert.match(read(cwd, 'lib/game.ex'), /:global\.whereis_name.*:rpc\.call.*:global\.registered_names/s);
+  const { stdout } = await netsplit(check, { cwd });
+  assert.deepEqual(
+    JSON.parse(stdout).findings.map(({ rule, severity }: Reported & { severity: string }) => `${severity} ${rule}`),
+    ['info state-on-one-node'],
+  );
+});
+
+test('--why and --apply-suggestion say why the gate refuses the edit', async (t) => {
+  const game = server('Game').replace('[item | items]', '[item | Enum.filter(items, &Process.alive?/1)]');
+  const cwd = directory(t, { ...project, 'lib/game.ex': game, '.netsplit.json': '{"rules": {"rpc-in-loop": "warning"}}' });
+  const reason = /is not offered: it brings a finding of `rpc-in-loop`/;
+  assert.match((await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd })).stdout, reason);
+  assert.match((await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd })).stderr, reason);
+});
+
 test('a template file that uses the registry prevents the edit, also from the cache, and the command names its line', async (t) => {
   const [cwd, env] = [directory(t, project), { XDG_CACHE_HOME: directory(t, {}) }];
   const suggestionsWith = async (template: string) => {

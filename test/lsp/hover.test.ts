@@ -113,6 +113,19 @@ test('a column past the end of a line means the end of that line, in hovers and 
   }
 });
 
+test('a hover says why the gate refuses a fix', async (t) => {
+  const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8');
+  const folder = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms, '.netsplit.json': '{"rules": {"rpc-in-loop": "warning"}}' });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'open' } });
+  const uri = uriOf(folder, 'lib/rooms.ex');
+  await editor.open(uri, rooms);
+  await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
+  assert.match(
+    (await hoverOn(editor, uri, 'via(id))'))?.value ?? '',
+    /"Register it once in the cluster" is not offered: it .*`rpc-in-loop`/,
+  );
+});
+
 test('a hover names the line that prevents a fix, and offers the fix once that line is gone', async (t) => {
   const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8');
   const stats = 'defmodule Stats do\n  def all, do: Registry.match(Rooms.Names, 1, :_)\nend\n';

@@ -1,5 +1,6 @@
 /** `netsplit check --apply-suggestion PATH:LINE`: the command-line equivalent of an editor's quick fix. */
 import path from 'node:path';
+import { describeRefusal } from '../../../core/lint/gate/change';
 import type { LintFinding } from '../../../core/lint/linter';
 import { applyEdits } from '../../../core/text/positions';
 import { countWithNoun } from '../../../core/text/words';
@@ -55,7 +56,10 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
       const at = `${file}:${regionOf(before, file, range).start.line}`;
       throw new Failure(oneLine(`the finding at ${place} has no edit because of ${at}: ${message} ${adviceFor(here.finding)}`));
     }
-    if (here) throw new Failure(`the finding at ${place} has no edit. ${adviceFor(here.finding)}`);
+    if (here) {
+      const refusals = here.finding.refusals?.map(describeRefusal) ?? [];
+      throw new Failure([`the finding at ${place} has no edit.`, ...refusals, adviceFor(here.finding)].join(' '));
+    }
     const lines = [...new Set(editable.map((one) => one.line))];
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';
     throw new Failure(`no finding at ${place} has a fix or a suggestion. ${others}`);

@@ -5,6 +5,7 @@ import { entryPointsOf, entryPointsOfFunction, lifetimeOf, type ProcessEntryPoin
 import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
 import type { FileFacts } from '../../../core/elixir/facts';
 import type { LibraryEffect } from '../../../core/libraries/library';
+import { describeRefusal } from '../../../core/lint/gate/change';
 import { isEnabled } from '../../../core/lint/linter';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import { startedOnDemand } from '../../../core/project/on-demand';
@@ -65,7 +66,7 @@ function describeLineResults(
       `${rule.id} (${severity}): ${message}`,
       ...related.map((one) => `  ${place(one)}: ${one.message}`),
       ...(obstacle ? [`  There is no quick fix because of ${place(obstacle)}: ${obstacle.message}`] : []),
-      ...refusals.map(({ title, reason }) => `  The edit "${title}" is not offered: it ${reason}.`),
+      ...refusals.map((refusal) => `  ${describeRefusal(refusal)}`),
     ]);
   const off = result.suppressed
     .filter(isHere)

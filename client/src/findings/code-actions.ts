@@ -28,7 +28,8 @@ import {
   TextDocumentEdit,
 } from 'vscode-languageclient';
 import { applyEdits } from '../../../core/text/positions';
-import { type BaselineParams, caveatCommand, explainCommand } from '../../../core/workspace/protocol';
+import { type BaselineParams, caveatCommand, designCommand, explainCommand } from '../../../core/workspace/protocol';
+import { connectTitle } from '../../webview/preview/page';
 import { investigateActions } from '../chat/investigate';
 import { ruleOf } from '../chat/subjects';
 import type { FileChange } from '../preview/changes';
@@ -124,8 +125,15 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       files: files.sort((a, b) => rank(a) - rank(b)),
       saves: false,
       again: `“${sent.title}”`,
+      onApplied: async () => void (caveat?.includes('netsplit decide --kind cluster') && offerDiscovery()),
     });
   });
+}
+
+/** The preview closes with its link to this step. */
+async function offerDiscovery(): Promise<void> {
+  if (await window.showInformationMessage('Nothing connects the nodes yet, so each still runs alone.', connectTitle))
+    await commands.executeCommand(designCommand, { answers: { kind: 'cluster' } });
 }
 
 async function fileChangeOf(client: BaseLanguageClient, change: TextDocumentEdit): Promise<FileChange> {

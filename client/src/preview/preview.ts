@@ -1,5 +1,6 @@
 /** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
 import { commands, Disposable, type TextEditor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
+import { designCommand } from '../../../core/workspace/protocol';
 import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
 import { showOutcome } from '../ui/outcome';
 import type { Outcome } from '../workspace/knowledge-base';
@@ -50,7 +51,7 @@ async function open(proposal: Proposal): Promise<undefined> {
   refuseStale(staleFiles(shown), proposal);
   origin = window.activeTextEditor;
   discard();
-  const options = { enableScripts: true, enableFindWidget: true, localResourceRoots: [] };
+  const options = { enableScripts: true, enableFindWidget: true, enableCommandUris: [designCommand], localResourceRoots: [] };
   const panel = window.createWebviewPanel('netsplit.preview', previewTitle, ViewColumn.Active, options);
   const files = shown.map(({ uri, before, text }) => ({ path: workspace.asRelativePath(uri), before, text }));
   panel.webview.html = previewPage(proposal, files, crypto.randomUUID());

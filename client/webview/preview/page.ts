@@ -3,6 +3,7 @@ import { structuredPatch } from 'diff';
 import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
+import { type DesignArguments, designCommand } from '../../../core/workspace/protocol';
 import { type Checklist, type ChecklistItem, checklistTitle, exampleTitleOf } from '../../../design/show/deployment';
 import { type WarningGroup, warningsTitle } from '../../../design/show/warnings';
 import { tokensOf } from '../tokens';
@@ -10,6 +11,7 @@ import tokensStyle from '../tokens.css';
 import style from './preview.css';
 
 export const previewTitle = 'Proposed Changes';
+export const connectTitle = 'Connect the nodes…';
 
 export interface PreviewText {
   readonly title: string;
@@ -48,7 +50,7 @@ export function previewPage(
     ...(created < files.length ? [countWithNoun(files.length - created, 'changed file')] : []),
     ...(created > 0 ? [countWithNoun(created, 'new file')] : []),
   ];
-  const caveat = caveats.map((each) => `<p>${proseToHtml(each)}</p>`).join('');
+  const caveat = caveats.map((each) => `<p>${withWizardLinks(proseToHtml(each))}</p>`).join('');
   // Changes to the user's own code come first: they are short, and would be lost below the new files.
   const ordered = [...files].sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
   return pageDocument({
@@ -62,6 +64,13 @@ ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</di
 <main>${warningsSection(warnings)}${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
 }
+
+/** The command that a caveat names becomes a link to the wizard. */
+const withWizardLinks = (html: string): string =>
+  html.replace(/netsplit decide --kind (\w+)/g, (_, kind: string) => {
+    const design: DesignArguments = { answers: { kind } };
+    return `<a href="command:${designCommand}?${encodeURIComponent(JSON.stringify([design]))}">${kind === 'cluster' ? connectTitle : 'Design this…'}</a>`;
+  });
 
 /** Each group is one paragraph, so that the diffs stay in sight. */
 function warningsSection(groups: readonly WarningGroup[]): string {

@@ -56,7 +56,7 @@ function nameBuiltBy(file: FileFacts, e: Expr, path: Selectors): ProcessName | u
   return { kind: 'registry', family: registry && constantOf(file, registry), isKeyed: !isConstant(file, key) };
 }
 
-const nameFlow: Flow<ProcessName> = {
+export const nameFlow: Flow<ProcessName> = {
   from: nameBuiltBy,
   through(_, e, path) {
     if (e.kind === 'call' && /^(?:GenServer|Process)\.whereis$/.test(calledName(e))) return withPath(e.args, path);

@@ -27,6 +27,8 @@ export interface Refusal {
   readonly reason: string;
 }
 
+export const describeRefusal = ({ title, reason }: Refusal): string => `The edit "${title}" is not offered: it ${reason}.`;
+
 /** The faults that the file did not have before, or had less often. */
 export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts) => readonly EditFault[]): readonly EditFault[] {
   const now = faultsOf(after);

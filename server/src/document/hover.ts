@@ -1,6 +1,7 @@
 /** Builds the Markdown of hovers: a finding's rationale and edits, or an explanation of a library call or a quorum. */
 
 import { reasonOf } from '../../../core/lint/explain';
+import { describeRefusal, type Refusal } from '../../../core/lint/gate/change';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
@@ -19,6 +20,8 @@ export interface FindingEdits {
   readonly suggestions: readonly PreparedSuggestion[];
   /** The code that prevents an edit: its `path:line`, and why. */
   readonly obstacle?: { readonly place: string; readonly message: string } | undefined;
+  /** The edits that the gate has refused. */
+  readonly refusals?: readonly Refusal[];
   /** Returns a link that applies the code action with this title, if the client supports command links. */
   hrefOf(title: string): string | undefined;
 }
@@ -29,11 +32,11 @@ export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdi
 }
 
 /** Lists the titles of the edits. Their caveats come with the code action. */
-function editParagraphs({ fix, suggestions, obstacle, hrefOf }: FindingEdits): readonly string[] {
+function editParagraphs({ fix, suggestions, obstacle, refusals = [], hrefOf }: FindingEdits): readonly string[] {
   const titles = [...(fix === undefined ? [] : [fix]), ...suggestions.map(({ title }) => title)];
   const items = titles.map((title) => `- Fix: ${linkText({ text: title, href: hrefOf(title) })}`);
   if (obstacle) return [proseMarkdown(`There is no quick fix because of \`${obstacle.place}\`: ${obstacle.message}`)];
-  return items.length === 0 ? [] : [items.join('\n')];
+  return items.length === 0 ? refusals.map((refusal) => proseMarkdown(describeRefusal(refusal))) : [items.join('\n')];
 }
 
 /** Returns the hover for a rule id in a suppression comment. */

@@ -16,7 +16,8 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
-import type { LintFinding } from '../../../core/lint/linter';
+import type { Refusal } from '../../../core/lint/gate/change';
+import type { LintFinding, RuleFailure } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { parseDirectives } from '../../../core/lint/suppression';
 import { isElixir as isElixirFile, manifestKindOf } from '../../../core/project/manifests';
@@ -157,11 +158,13 @@ export function createDocumentHandlers({
   const formattingOf = onceFor(({ settings }: LintedFile) => suggestionFormattingAt(settings, workspace));
   const checkedOf = onceFor(async (linted: LintedFile) => withCheckedFixes(linted, await formattingOf(linted)));
   const obstacleTo = onceFor(describeObstacle);
-  const suggestionsOf = onceFor(async (finding: LintFinding, linted: LintedFile) =>
-    prepareUserSuggestions(await formattingOf(linted), finding, linted, ({ rule, error }) =>
-      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`),
-    ),
-  );
+  const preparedOf = onceFor(async (finding: LintFinding, linted: LintedFile) => {
+    const refusals: Refusal[] = [];
+    const failed = ({ rule, error }: RuleFailure): void =>
+      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
+    const suggestions = prepareUserSuggestions(await formattingOf(linted), finding, linted, failed, (refusal) => refusals.push(refusal));
+    return { suggestions, refusals };
+  });
   const menusOf = onceFor((_: LintedFile) => new Map<string, Promise<readonly Action[]>>());
 
   /** Runs the gate on the fixes, but only if a finding in the range has one. */
@@ -169,7 +172,7 @@ export function createDocumentHandlers({
     linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? checkedOf(linted) : linted;
 
   const suggestionsFor = async (findings: readonly LintFinding[], linted: LintedFile) =>
-    new Map(await Promise.all(findings.map(async (finding) => [finding, await suggestionsOf(finding, linted)] as const)));
+    new Map(await Promise.all(findings.map(async (finding) => [finding, (await preparedOf(finding, linted)).suggestions] as const)));
 
   /** Returns the light bulb's actions for some of the findings of `linted`. */
   function menuFor(findings: readonly LintFinding[], linted: LintedFile, { factsOf }: FileLinter): Promise<readonly Action[]> {
@@ -268,18 +271,19 @@ export function createDocumentHandlers({
       const linted = await checkedAt(opened.linted, offset, offset);
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
-      const preparedSuggestions = await suggestionsFor(findings, linted);
-      const findingEditsOf = (finding: LintFinding): FindingEdits => ({
+      const prepared = await Promise.all(findings.map((finding) => preparedOf(finding, linted)));
+      const findingEditsOf = (finding: LintFinding, at: number): FindingEdits => ({
         fix: finding.fix?.title,
-        suggestions: preparedSuggestions.get(finding) ?? [],
-        obstacle: preparedSuggestions.get(finding)?.length ? undefined : obstacleTo(finding, linted),
+        suggestions: prepared[at]?.suggestions ?? [],
+        obstacle: prepared[at]?.suggestions.length ? undefined : obstacleTo(finding, linted),
+        refusals: prepared[at]?.refusals ?? [],
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
           return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
         },
       });
       const texts = new Map(
-        findings.map((finding) => [finding.rule.id, findingText(finding.rule, explain(finding.rule), findingEditsOf(finding))]),
+        findings.map((finding, at) => [finding.rule.id, findingText(finding.rule, explain(finding.rule), findingEditsOf(finding, at))]),
       );
       const named = parseDirectives(linted.facts())
         .flatMap((directive) => directive.rules)

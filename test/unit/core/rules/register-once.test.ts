@@ -111,7 +111,20 @@ const other = (name: string, via: string) => `defmodule Other do
   def handle_call(:add, _from, count), do: {:reply, :ok, count + 1}
 end
 `;
-const helper = (body: string) => `defmodule Helper do\n  use GenServer\n  ${body}\nend\n`;
+const helper = (body: string) =>
+  `defmodule Helper do\n  use GenServer\n  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: __MODULE__)\n  ${body}\nend\n`;
+const repo = (adapter: string) => ({ 'lib/repo.ex': `defmodule Repo do\n  use Ecto.Repo, adapter: Ecto.Adapters.${adapter}\nend\n` });
+const store = (body: string) => ({
+  server: 'Application.get_env(:app, :store, Store).save(user)',
+  'lib/store.ex': `defmodule Store do\n  def save(user), do: ${body}\nend\n`,
+});
+const stopsIf = (condition: string) => `def handle_info(:check, users) do
+    if ${condition}, do: {:stop, :normal, users}, else: {:noreply, users}
+  end`;
+const abandoned = 'users == [] and System.os_time() > Process.get(:deadline)';
+const transient = { 'use GenServer': 'use GenServer, restart: :transient' };
+const update =
+  'def update(id, fun), do: GenServer.cast(via(id), {:update, fun})\n  def handle_cast({:update, fun}, users), do: {:noreply, fun.(users)}';
 const ticking = (body: string) => helper(`def handle_info(:tick, id) do\n    ${body}\n    {:noreply, id}\n  end`);
 const closing = 'def close(id), do: GenServer.stop(via(id))';
 const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
@@ -174,8 +187,14 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
     { server: 'Process.send_after(self(), :tick, 9)', 'lib/pids.ex': 'defmodule Pids do\n  def size(pid), do: Process.info(pid)\nend\n' },
     '!:rpc',
   ],
-  'a reload, if every request starts the process': [{ init: 'Repo.get(Save, id)', event: 'Room.open(id)' }, ':temporary'],
-  'a reload that no restart makes': [{ init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' }, ':global'],
+  'a reload, if every request starts the process': [
+    { ...repo('Postgres'), init: 'Repo.get(Save, id)', event: 'Room.open(id)' },
+    ':temporary',
+  ],
+  'a reload that no restart makes': [
+    { ...repo('Postgres'), init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' },
+    ':global',
+  ],
   'a table that only the process uses': [{ server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' }, ':global'],
   'a sweep of the listed processes': [
     { client: keys, 'lib/helper.ex': ticking('for id <- Room.ids(), do: Room.join(id, :bot)') },
@@ -189,6 +208,25 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
     { server: 'GenServer.cast(Helper, :joined)', 'lib/helper.ex': helper('def handle_cast(:joined, count), do: {:noreply, count + 1}') },
     ':global',
   ],
+  'a broadcast, a request to a service, and a setting': [
+    { server: 'AppWeb.Endpoint.broadcast!("room", "joined", Req.get!(Application.fetch_env!(:app, :url)))' },
+    ':global',
+  ],
+  "a setting's default module": [store('Req.post(user)'), ':global'],
+  'messages to the pids of callers': [{ server: 'for pid <- users, do: send(pid, :joined)', mount: 'Room.join(id, self())' }, ':global'],
+  'a function that a caller sends': [{ client: update, event: 'Room.update(id, &[user | &1])' }, ':global'],
+  "a page's own timer": [
+    { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(Process.send_after(self(), :hint, 9))' },
+    ':global',
+  ],
+  'presences that are listed from all nodes already': [
+    { server: 'for {pid, meta} <- Phoenix.Tracker.get_by_key(Presence, "room", user), do: Presence.update(pid, "room", user, meta)' },
+    ':global',
+  ],
+  'a monitor of the pid': [{ mount: 'Process.monitor(elem(Room.open(id), 1))' }, ':global'],
+  'a stop of an abandoned process': [{ client: stopsIf(abandoned) }, ':temporary'],
+  'a reset, if every request starts the process': [{ client: stopsIf('length(users) > 9'), event: 'Room.open(id)' }, ':temporary'],
+  'a normal stop of a transient process': [{ ...transient, client: stopsIf('length(users) > 9') }, ':temporary'],
   'two reported servers': [
     { 'lib/other.ex': other('', inRooms), mount: 'Other.open(id)\n    Other.add(id)' },
     'defmodule Other do use GenServer, restart: :temporary',
@@ -242,22 +280,22 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     { 'test/room_test.exs': 'defmodule RoomTest do\n  test "restarts", do: Process.exit(elem(Room.open(1), 1), :kill)\nend\n' },
     /"restarts".*expect a restart/,
   ],
-  'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*own node/],
+  'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*not known/],
   'subscribers in a registry': [
     { server: 'Registry.dispatch(Fans, 1, & &1)', mount: 'Registry.register(Fans, 1, nil)' },
-    /dispatch.*shares a registry/,
+    /dispatch.*not known/,
   ],
-  'a table that callers read': [{ server: ':ets.insert(:seen, {user})', mount: ':ets.tab2list(:seen)' }, /insert.*an ETS table/],
-  'a table that callers write': [{ server: ':ets.lookup(:invited, user)', mount: ':ets.insert(:invited, {id})' }, /lookup.*an ETS table/],
+  'a table that callers read': [{ server: ':ets.insert(:seen, {user})', mount: ':ets.tab2list(:seen)' }, /tab2list.*an ETS table/],
+  'a table that callers write': [{ server: ':ets.lookup(:invited, user)', mount: ':ets.insert(:invited, {id})' }, /insert.*an ETS table/],
   'a named process that callers read': [
     { server: 'Agent.update(Scores, &[user | &1])', mount: 'Agent.get(Scores, & &1)' },
-    /process `Scores`/,
+    /^Agent\.update.*local to its node/,
   ],
-  'a file': [{ server: 'File.write!("users", user)' }, /writes a file/],
-  'an upload': [{ server: 'File.read!(user.photo)' }, /file that it is given/],
+  'a file': [{ server: 'File.write!("users", user)' }, /`File\.write!`/],
+  'an upload': [{ server: 'File.read!(user.photo)' }, /`File\.read!`/],
   'a process in another registry': [
     { 'lib/other.ex': other('', '{:via, Registry, {Others, id}}'), server: 'Other.add(user)' },
-    /uses `Other`/,
+    /def add.*local to its node/,
   ],
   'monotonic times': [{ server: 'System.monotonic_time()', event: 'System.monotonic_time()' }, /monotonic clock/],
   'a deadline that a helper of the page reads': [
@@ -268,10 +306,10 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     { server: 'Process.send_after(self(), :end, 9)', event: 'Process.read_timer(socket.assigns.room.timer)' },
     /^Process\.read_timer.*its own node/,
   ],
-  'a graph in ETS': [{ server: ':digraph.add_vertex(hd(users), user)' }, /^:digraph.*shared memory/],
+  'a graph in ETS': [{ server: ':digraph.add_vertex(hd(users), user)' }, /^:digraph.*not known/],
   'subscribers in a named process': [
     { server: 'GenServer.cast(Hub, {:publish, user})', mount: 'GenServer.cast(Hub, {:subscribe, self()})' },
-    /:publish.*process `Hub`/,
+    /:publish.*local to its node/,
   ],
   'a named process that forwards to subscribers': [
     {
@@ -279,26 +317,26 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
       mount: 'GenServer.cast(Helper, {:subscribe, socket.root_pid})',
       'lib/helper.ex': helper('def handle_cast({:publish, user}, pids), do: {:noreply, Enum.each(pids, &send(&1, user))}'),
     },
-    /:publish.*process `Helper`/,
+    /:subscribe.*process `Helper`/,
   ],
   'a page with a local name': [
-    { server: 'send(:"player_#{user}", :joined)', mount: 'Process.register(self(), :"player_#{id}")' },
+    { server: 'send(user, :joined)', mount: 'Process.register(self(), :"player_#{id}")' },
     /^Process\.register.*this name/,
   ],
   'a table that a helper of the process writes': [
     {
       server: 'GenServer.start_link(Helper, user)',
       mount: ':ets.tab2list(:seen)',
-      'lib/helper.ex': helper('def init(user), do: {:ok, :ets.insert(:seen, {user})}'),
+      'lib/helper.ex': 'defmodule Helper do\n  use GenServer\n  def init(user), do: {:ok, :ets.insert(:seen, {user})}\nend\n',
     },
-    /def init.*an ETS table/,
+    /tab2list.*an ETS table/,
   ],
   'a local broadcast by a named process': [
     {
       server: 'GenServer.cast(Helper, user)',
       'lib/helper.ex': helper('def handle_cast(user, _), do: {:noreply, Phoenix.PubSub.local_broadcast(PubSub, "room", user)}'),
     },
-    /handle_cast.*own node/,
+    /handle_cast.*not known/,
   ],
   'a timer on each node': [{ 'lib/helper.ex': ticking('Room.join(id, :bot)') }, /:bot.*same process again/],
   "a stop when a node's last viewer leaves": [
@@ -307,7 +345,7 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
       event: 'if Registry.lookup(Viewers, id) == [], do: Room.close(id)',
       'use GenServer': 'use GenServer, restart: :temporary',
     },
-    /Viewers.*decide to stop/,
+    /Viewers.*only one node/,
   ],
   'a stop that resets the process': [{ client: closing, event: 'Room.close(id)' }, /def close.*after this stop/],
   'a message that resets the process': [
@@ -315,8 +353,63 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
       client: 'def reset(id), do: GenServer.cast(via(id), :reset)\n  def handle_cast(:reset, users), do: {:stop, :normal, users}',
       event: 'Room.reset(id)',
     },
-    /def reset.*after this stop/,
+    /def handle_cast.*after this stop/,
   ],
+  'a timer that resets the process': [
+    { client: 'def handle_info(:round_over, users), do: {:stop, :normal, users}' },
+    /:round_over.*this stop/,
+  ],
+  'a stop when something is empty': [{ client: stopsIf('users == []') }, /^if users.*this stop/],
+  'a stop when time has passed': [{ client: stopsIf(abandoned.replace(' and ', ' or ')) }, /^if users.*this stop/],
+  'a stop of an abandoned process that a visitor does not look up': [
+    {
+      client: stopsIf(abandoned),
+      '{:ok, _pid} = Room.open(id)': 'Room.join(id, :guest)',
+      event: 'Room.open(id)\n    Room.join(id, :host)',
+      'def handle_event("join"': 'def handle_event("x", id, _), do: Room.join(id, 1)\n  def handle_event("join"',
+    },
+    /^if users.*this stop/,
+  ],
+  'an abnormal exit of a transient process': [{ ...transient, server: 'if user == :again, do: exit(:reset)' }, /:again.*this stop/],
+  "a caller's presence": [
+    { server: 'Presence.update(user, "room", 1, %{})', mount: 'Room.join(id, self())' },
+    /`Presence\.update`.*not known/,
+  ],
+  Mnesia: [{ server: ':mnesia.dirty_write({:seen, user, 1})' }, /`:mnesia\.dirty_write`.*not known/],
+  'an unknown library': [{ server: ':gproc.send({:p, :l, :room}, user)' }, /`:gproc\.send`.*not known/],
+  'a cache': [{ server: 'Cachex.put(:seen, user, 1)' }, /`Cachex\.put`.*not known/],
+  SQLite: [{ ...repo('SQLite3'), server: 'Repo.insert(user)' }, /Repo\.insert`.*not known/],
+  'a module that is only named like a Repo': [
+    { server: 'Repo.insert(user)', 'lib/repo.ex': 'defmodule Repo do\n  def insert(row), do: :dets.insert(:rows, row)\nend\n' },
+    /insert`.*not known/,
+  ],
+  'a module that is computed': [{ server: 'user.store.save(user)' }, /^user\.store.*does not show/],
+  'a module that the configuration replaces': [
+    { ...store('user'), 'config/prod.exs': 'import Config\nconfig :app, store: Disk\n' },
+    /:store.*does not show/,
+  ],
+  "a local store in a setting's default module": [store('ConCache.put(:seen, user, 1)'), /def save.*`ConCache\.put`/],
+  'a local store in a function that a caller sends': [
+    { client: update, event: 'Room.update(id, &Cachex.put(:seen, user, &1))' },
+    /^Room\.update.*`Cachex\.put`/,
+  ],
+  'a server that is named in a setting': [{ server: 'send(Application.get_env(:app, :hub), user)' }, /:hub.*local to its node/],
+  'a server that the code does not show': [{ server: 'GenServer.call(user.store, :save)' }, /user\.store.*local to its node/],
+  'a table that the process and a page read through one function': [
+    { server: ':ets.insert(:seen, {user})\n    seen()', client: 'def seen, do: :ets.tab2list(:seen)', mount: 'Room.seen()' },
+    /def seen.*an ETS table/,
+  ],
+  'a setting that a page changes': [
+    { server: 'Application.get_env(:app, :size)', mount: 'Application.put_env(:app, :size, id)' },
+    /put_env.*a setting/,
+  ],
+  "a page that cancels the process's timer": [
+    { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(socket.assigns.room.timer)' },
+    /^Process\.cancel_timer.*its own node/,
+  ],
+  "a caller's id from a counter": [{ event: 'user = %{id: System.unique_integer(), name: user}' }, /unique_integer.*only on the node/],
+  "a caller's monotonic time": [{ event: 'user = {user, System.monotonic_time()}' }, /monotonic_time.*only on the node/],
+  'the pid in an unknown call': [{ '{:ok, _pid} = Room.open(id)': '{:ok, pid} = Room.open(id)\n    :recon.info(pid)' }, /^:recon.*the pid/],
   'a result for the starter alone': [
     { [`[] -> ${start}`]: `[] ->\n        {:ok, _} = ${start}\n        {:ok, :host}` },
     /start_child.*first/,

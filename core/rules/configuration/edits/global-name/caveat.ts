@@ -22,9 +22,7 @@ export function caveatOf(project: ProjectFacts, others: readonly NamedServer[], 
     'When a partition heals, one of two copies is killed, whatever its state.',
     'While a node is silent, new processes wait to start.',
     `Still local to each node: ${joinWithAnd(local)}.`,
-    'For state that must survive, use the CAP wizard: "Design this…", or `netsplit decide --kind entity`.',
-    ...(isConnected
-      ? []
-      : ['Nothing connects the nodes yet, so add discovery next: "Connect the nodes" in the wizard, or `netsplit decide --kind cluster`.']),
+    'For state that must survive, use the CAP wizard: `netsplit decide --kind entity`.',
+    ...(isConnected ? [] : ['Nothing connects the nodes yet, so add discovery next: `netsplit decide --kind cluster`.']),
   ].join(' ');
 }

@@ -1,149 +1,156 @@
-/** Checks that a server and its callers share nothing but messages, since they may now run on different nodes. */
+/**
+ * Checks that a server and its callers share nothing but messages, since they may now run on different nodes. Each call of the server must
+ * do the same on every node, or use something local that no other code uses.
+ */
 
-import { type CallSite, callSitesInFunction, libraryEntryOf, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
-import { requestsReaching, sendsTo, startsOf } from '../../../../analysis/servers/server-calls';
-import { requestHandlersOf } from '../../../../analysis/servers/servers';
+import { type CallSite, callersOfFunction, callSitesInFunction, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { startsOf } from '../../../../analysis/servers/server-calls';
+import { everyCallPath } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
-import { functionClauseOf } from '../../../../elixir/facts';
-import { hasPart, labelOf } from '../../../../elixir/ir';
-import { splitName } from '../../../../libraries/functions';
+import type { ProjectFacts } from '../../../../project/project';
+import { functionsCalled, isDynamic, namesCalledAt } from './called-names';
+import { isKnownCall } from './known-calls';
 import type { NamedServer } from './members';
-import { callAt, Obstacle } from './obstacle';
+import { Obstacle } from './obstacle';
 import { wordOf } from './registry-uses';
-import { callsBelowSites, callsOfCallbacks, hasOwnPid, siteKeyOf } from './server-code';
+import { callsBelowSites, callsInFilesWith, helperStartedAt, serverNamed, siteKeyOf } from './server-code';
+import { requestPattern, targetIndexAt, targetsAt, trackerPattern } from './targets';
+import { mayBeCalledByTemplate } from './templates';
 
-/** `inside` has the calls that the servers make, and `others` the project's servers outside the registry. */
-export function checkLocalTies(code: Code, registry: string, inside: readonly CallSite[], others: readonly NamedServer[]): void {
-  const keys = new Set(inside.map(siteKeyOf));
-  const isInside = (site: CallSite): boolean => keys.has(siteKeyOf(site));
-  for (const site of inside) {
-    const effect = nodeBoundEffectOf(code, site);
-    if (effect) throw new Obstacle(placeOf(site), `The process ${effect}, and its callers may now run on other nodes.`);
-    const access = accessAt(code, site);
-    if (access && access.name !== registry && isShared(code, access, isInside))
-      throw new Obstacle(placeOf(site), `The process shares ${access.store} with other code, and each node has its own.`);
-  }
-  checkCallersHaveNoNames(code, inside);
-  for (const { server, name } of others.filter(({ name }) => name.isKeyed && name.kind !== 'other')) {
-    const site = [...startsOf(code, server.module), ...sendsTo(code, server, name).map(({ call }) => call)].find(isInside);
-    if (site) throw new Obstacle(placeOf(site), `The process uses \`${server.module}\`, whose name stays local to each node.`);
-  }
+/** The processes that the edit moves. */
+export interface Moved {
+  readonly registry: string;
+  /** The calls of the registry and of its processes' supervisors, which the edit mends. */
+  readonly mended: ReadonlySet<string>;
 }
 
-const nodeBoundCalls: readonly (readonly [RegExp, string])[] = [
-  [/(?:^|\.)(?:local|direct)_broadcast|^:pg2?\.get_local_members/, 'sends to subscribers of its own node'],
-  [/^(?:File\.(?:write|cp|copy|rename|touch|mkdir|rm)|:file\.write)/, 'writes a file'],
-  [/^(?::counters|:atomics|:digraph)\./, 'uses shared memory'],
-  [/^(?:Process|:erlang)\.register$/, 'registers a local name'],
-  [/^(?::gen_tcp|:gen_udp|:ssl|Port)\./, 'uses a socket or a port'],
+/** Whether a call works on any node, given that the project's functions which it runs do. */
+export function worksOnAnyNode(code: Code, site: CallSite, { registry, mended }: Moved): boolean {
+  const step = stepAt(site);
+  const isKnown = (calls: string): boolean => functionsCalled(code, calls, step.arity).length > 0 || isKnownCall(code, { ...step, calls });
+  if (mended.has(siteKeyOf(site)) || namesCalledAt(code, site).every(isKnown)) return true;
+  if (targetIndexAt(site) === undefined) return false;
+  const targets = targetsAt(code, site);
+  // A tracker needs a local pid. One from a listing of all nodes is not made remote by the edit.
+  if (trackerPattern.test(step.calls)) return targets.length > 0 && targets.every(({ kind }) => kind === 'other');
+  // The pid of a subscriber often cannot be traced. A server must be, since it may keep state.
+  const isShown = targets.length > 0 || !requestPattern.test(step.calls);
+  return isShown && targets.every(({ kind, family }) => kind === 'pid' || kind === 'other' || (kind === 'registry' && family === registry));
+}
+
+/** Something that each node has for itself. The server may make the calls `own`, if no other code makes the calls `other`. */
+interface LocalResource {
+  readonly what: string;
+  readonly own: RegExp;
+  readonly other: RegExp;
+  /** The argument that tells two of them apart. */
+  readonly name?: number;
+}
+
+const resources: readonly LocalResource[] = [
+  { what: 'an ETS table', own: /^:ets\./, other: /:ets\./, name: 0 },
+  { what: 'a persistent term', own: /^:persistent_term\.get/, other: /:persistent_term\.(?:put|erase)/, name: 0 },
+  { what: 'a setting', own: /^Application\.(?:get|fetch)_env/, other: /Application\.(?:put|delete)_/, name: 1 },
+  { what: 'the environment', own: /^System\.(?:get|fetch)_env/, other: /System\.(?:put|delete)_env/ },
+  { what: 'a file', own: /^File\.read!?$/, other: /File\.(?:write|open|stream|cp|copy|rename|rm)|:file\./ },
+  { what: 'the monotonic clock', own: /^(?:System|:erlang)\.monotonic_time/, other: /\.monotonic_time/ },
+  { what: 'a topic', own: /(?:PubSub|Endpoint)\.subscribe$/, other: /(?:local|direct)_broadcast/ },
+  { what: 'telemetry events', own: /^:telemetry\.(?:execute|span)/, other: /:telemetry\.attach/ },
 ];
 
-function nodeBoundEffectOf(code: Code, site: CallSite): string | undefined {
-  const { calls, args } = stepAt(site);
-  const isGiven = args[0]?.constant === undefined && args[0]?.from.some((input) => typeof input === 'number') === true;
-  if (opensForWriting(code, site)) return 'writes a file';
-  if (isGiven && calls.startsWith('File.') && !/write/.test(calls)) return 'reads a file that it is given';
-  if (isGiven && calls === 'Process.whereis') return 'looks up a local name';
-  return nodeBoundCalls.find(([pattern]) => pattern.test(calls))?.[1];
-}
-
-function opensForWriting(code: Code, site: CallSite): boolean {
-  const call = /^(?:File\.(?:open|stream)!?|:file\.open)$/.test(stepAt(site).calls) ? callAt(code, site) : undefined;
-  const clause = call && functionClauseOf(call.file, call.e)?.clause;
-  return clause !== undefined && hasPart(clause, (e) => /^(?:write|append|into)$/.test(labelOf(e)));
-}
-
-/** A use of something that each node has for itself. `name` is undefined if the code does not show which one. */
-interface Access {
-  readonly store: string;
-  /** A word that each file with such an access contains. */
-  readonly word: string;
-  readonly name: string | undefined;
-  readonly reads: boolean;
-  readonly writes: boolean;
-}
-
-/** The functions of each store that change it. Those in the group return data too. */
-const stores: ReadonlyMap<string, readonly [store: string, writing: RegExp]> = new Map([
-  [':ets', ['an ETS table', /^(?:new|insert|delete.*|.*_delete|update_element|(insert_new|update_counter|take))$/]],
-  [':dets', ['a DETS table', /^(?:open_file|close|sync|insert|delete.*|.*_delete|(insert_new|update_counter))$/]],
-  [':persistent_term', ['a persistent term', /^(?:put|erase)$/]],
-  ['Application', ['a setting', /^(?:put|delete)_/]],
-  ['Registry', ['a registry', /^(?:register|unregister.*|put_meta|update_value|start_link)$/]],
-  ['File', ['a file', /^(?:write|open|cp|copy|rename|rm)/]],
-]);
-
-function accessAt(code: Code, site: CallSite): Access | undefined {
-  const step = stepAt(site);
-  const { module, name: called } = splitName(step.calls);
-  const [name, message] = step.args.map(({ constant }) => constant);
-  const [store, writing] = stores.get(module) ?? [];
-  if (store && writing) {
-    const write = writing.exec(called);
-    const which = module === 'Application' ? message : module === 'File' ? undefined : name;
-    return { store, word: wordOf(module), name: which, reads: !write || write[1] !== undefined, writes: write !== null };
+/** `entries` has the calls that the servers and their helpers make directly, and `others` the project's servers outside the registry. */
+export function checkLocalTies(project: ProjectFacts, moved: Moved, entries: readonly CallSite[], others: readonly NamedServer[]): void {
+  const { code } = project;
+  const inside = callsBelowSites(code, entries);
+  const isOwn = ownCallTest(project, entries, inside);
+  for (const site of inside) {
+    if (worksOnAnyNode(code, site, moved)) continue;
+    const { what, uses } = resourceAt(code, site) ?? helperAt(code, site, others) ?? {};
+    if (!uses) throw new Obstacle(placeOf(site), unknownCallMessage(site));
+    const shared = uses.find((use) => use.function.callback !== 'Application.start/2' && !isOwn(use));
+    if (shared) throw new Obstacle(placeOf(shared), `This code shares ${what} with the process, and each node has its own.`);
   }
-  const [, does] = /^(reads|fills|clears) cache$/.exec(libraryEntryOf(code, step)?.does ?? '') ?? [];
-  if (does && module !== 'GenServer.State')
-    return { store: 'a cache', word: wordOf(module), name, reads: does === 'reads', writes: does !== 'reads' };
-  const isSend = /^(?:GenServer\.(?:call|cast)|Agent\.(?:get|update|get_and_update|cast)|Kernel\.send)$/.test(step.calls);
-  if (!isSend || name === undefined || step.args[0]?.size !== undefined) return undefined;
-  const handlers = requestHandlersOf(code, name).filter(({ tags }) => tags.length === 0 || !message || tags.includes(message));
-  const isRead = called === 'get' || (called === 'call' && handlers.length > 0 && handlers.every(({ changesState }) => !changesState));
-  // A cast may subscribe to the receiver, which then answers with messages.
-  const reads =
-    /^(?:call|get)/.test(called) || hasOwnPid(code, site, 1) || callsOfCallbacks(code, name).some((each) => sendsToOther(code, each));
-  return { store: `the process \`${name}\``, word: wordOf(name), name, reads, writes: !isRead };
+  checkCallersHaveNoNames(code, inside);
+  checkTimersAreOwn(code, inside, isOwn);
 }
 
-const sendsToOther = (code: Code, site: CallSite): boolean =>
-  /^(?:Kernel|Process)\.send$/.test(stepAt(site).calls) && !hasOwnPid(code, site, 0);
-
-/** Whether the call reads a table, a cache, a named process or a registry other than `registry`. */
-export function readsLocalState(code: Code, site: CallSite, registry: string): boolean {
-  const access = accessAt(code, site);
-  return access?.reads === true && access.name !== registry && !/setting|file|persistent/.test(access.store);
+function unknownCallMessage(site: CallSite): string {
+  const { calls } = stepAt(site);
+  if (targetIndexAt(site) !== undefined && !trackerPattern.test(calls))
+    return 'The process sends to a name or a server here that may be local to its node.';
+  const call = isDynamic(site) ? 'a module that the code does not show' : `\`${calls}\``;
+  return `The process calls ${call}, which is not known to work when its callers run on other nodes.`;
 }
 
-/** A process that a request has given a local name cannot be reached by that name from another node. */
+/** Returns a test for whether only the servers make a call. */
+function ownCallTest(project: ProjectFacts, entries: readonly CallSite[], inside: readonly CallSite[]): (site: CallSite) => boolean {
+  const { code } = project;
+  const [first, all] = [new Set(entries.map(siteKeyOf)), new Set(inside.map(siteKeyOf))];
+  const callers = ({ function: fn }: CallSite): readonly CallSite[] => [
+    ...callersOfFunction(code, fn),
+    ...callsInFilesWith(code, `.${fn.name}`).filter((each) => isDynamic(each) && stepAt(each).calls.endsWith(`.${fn.name}`)),
+  ];
+  const stopAt = (site: CallSite): boolean | undefined => {
+    if (first.has(siteKeyOf(site)) || roleOf(site.function.path) !== 'production') return true;
+    return all.has(siteKeyOf(site)) && !mayBeCalledByTemplate(project, site.function) ? undefined : false;
+  };
+  return (site) => everyCallPath(site, { callers, key: (each) => each.function, stopAt }).answer === 'yes';
+}
+
+/** Something local that a call uses, with the project's calls that use it too. */
+interface LocalUses {
+  readonly what: string;
+  readonly uses: readonly CallSite[];
+}
+
+function resourceAt(code: Code, site: CallSite): LocalUses | undefined {
+  const { calls, args } = stepAt(site);
+  const resource = resources.find(({ own }) => own.test(calls));
+  // A path that comes from a caller may be that of an upload.
+  if (!resource || (calls.startsWith('File.') && args[0]?.from.some((input) => typeof input === 'number'))) return undefined;
+  const nameAt = (each: CallSite) => (resource.name === undefined ? undefined : stepAt(each).args[resource.name]?.constant);
+  const name = nameAt(site);
+  const isSame = (each: CallSite): boolean => name === undefined || (stepAt(each).calls !== ':ets.new' && (nameAt(each) ?? name) === name);
+  const uses = callsInFilesWith(code, resource.other).filter((each) => resource.other.test(stepAt(each).calls) && isSame(each));
+  return { what: resource.what, uses };
+}
+
+/** A helper is a server of the project that the call starts without a name, or addresses by a constant one. */
+function helperAt(code: Code, site: CallSite, others: readonly NamedServer[]): LocalUses | undefined {
+  const { calls, arity } = stepAt(site);
+  if (/^Agent\.start(?:_link)?$/.test(calls) && arity === 1) return { what: 'an Agent', uses: [] };
+  const started = helperStartedAt(site);
+  if (started !== undefined) return code.defines(started) ? { what: `\`${started}\``, uses: startsOf(code, started, 0) } : undefined;
+  const [target, other] = targetsAt(code, site);
+  const helper = other ? undefined : serverNamed(others, target?.family);
+  if (!helper) return undefined;
+  const { family = '' } = helper.name;
+  const naming = callsInFilesWith(code, wordOf(family)).filter((each) => stepAt(each).args[0]?.constant === family);
+  const clients = code.functionsOf(helper.server.module).flatMap(callSitesInFunction);
+  const uses = [
+    ...naming.filter((each) => !/\.(?:start|start_link|child_spec)$/.test(stepAt(each).calls)),
+    ...clients.filter((each) => targetIndexAt(each) !== undefined),
+  ];
+  return { what: `the process \`${family}\``, uses };
+}
+
+/** What looks like a caller's pid may be a name that only the caller's node knows. */
 function checkCallersHaveNoNames(code: Code, inside: readonly CallSite[]): void {
-  const sends = (site: CallSite): boolean =>
-    sendsToOther(code, site) || /^(?:Process\.whereis|GenServer\.(?:whereis|call|cast))$/.test(stepAt(site).calls);
-  if (!inside.some(sends)) return;
-  const named = code
-    .filesWith([/(?:Process|:erlang)\.register/])
-    .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
-    .find((site) => /^(?:Process|:erlang)\.register$/.test(stepAt(site).calls) && requestsReaching(code, [site]).length > 0);
+  if (!inside.some((site) => targetIndexAt(site) !== undefined && targetsAt(code, site).length === 0)) return;
+  const registering = /(?:Process|:erlang)\.register\b/;
+  const named = callsInFilesWith(code, registering).find((site) => registering.test(stepAt(site).calls));
   if (named) throw new Obstacle(placeOf(named), 'The process may send to this name, which only its own node knows.');
 }
 
-/** Whether other code reads what the server writes, or a request writes what the server reads. */
-function isShared(code: Code, own: Access, isInside: (site: CallSite) => boolean): boolean {
-  return code
-    .filesWith([own.word])
-    .flatMap(({ path, functions }) => (roleOf(path) === 'production' ? functions.flatMap(callSitesInFunction) : []))
-    .some((site) => {
-      const other = accessAt(code, site);
-      if (other?.store !== own.store || (other.name ?? own.name) !== (own.name ?? other.name)) return false;
-      if (own.writes && other.reads) return !isInside(site) || requestsReaching(code, [site]).length > 0;
-      return own.reads && other.writes && requestsReaching(code, [site], { throughServers: !isInside(site) }).length > 0;
-    });
-}
-
-/** Each node has its own timers, and its own origin of the monotonic clock. `callers` has the calls on the paths to the servers. */
-export function checkClocksAreNotCompared(code: Code, inside: readonly CallSite[], callers: readonly CallSite[]): void {
-  const readsClock = (site: CallSite): boolean => libraryEntryOf(code, stepAt(site))?.does === 'reads monotonic clock';
-  const keys = new Set(inside.map(siteKeyOf));
-  const modules = new Set(callers.flatMap(({ function: fn }) => (roleOf(fn.path) === 'production' ? fn.module : [])));
-  const sites = [...modules].flatMap((module) => code.functionsOf(module).flatMap(callSitesInFunction));
-  const outside = callsBelowSites(
-    code,
-    sites.filter((site) => !keys.has(siteKeyOf(site))),
-  );
-  const clock = inside.some(readsClock) && outside.find(readsClock);
-  if (clock) throw new Obstacle(placeOf(clock), "The process reads the monotonic clock too, and two nodes' values cannot be compared.");
-  const hasTimer = inside.some((site) => /^(?:Process|:erlang)\.(?:send_after|start_timer)$/.test(stepAt(site).calls));
-  const timer = hasTimer && outside.find((site) => /^(?:Process|:erlang)\.read_timer$/.test(stepAt(site).calls));
-  if (timer) throw new Obstacle(placeOf(timer), 'This may read a timer of the process, which only its own node can do.');
+/** A module that starts timers of its own may cancel them. */
+function checkTimersAreOwn(code: Code, inside: readonly CallSite[], isOwn: (site: CallSite) => boolean): void {
+  const startsTimer = (site: CallSite): boolean => /\.(?:(?:send|apply)_(?:after|interval)|start_timer)$/.test(stepAt(site).calls);
+  const using = /(?:Process|:erlang)\.(?:read|cancel)_timer|:timer\.cancel/;
+  const cancelsItsOwn = (site: CallSite): boolean =>
+    stepAt(site).calls.includes('cancel') &&
+    code.functionsOf(site.function.module).some((fn) => callSitesInFunction(fn).some((each) => startsTimer(each) && !isOwn(each)));
+  const uses = inside.some(startsTimer) ? callsInFilesWith(code, using).filter((site) => using.test(stepAt(site).calls)) : [];
+  const timer = uses.find((site) => !isOwn(site) && !cancelsItsOwn(site));
+  if (timer) throw new Obstacle(placeOf(timer), 'This may use a timer of the process, which only its own node can do.');
 }

@@ -15,7 +15,9 @@ export interface At<E extends Expr = Expr> {
 export function callAt(code: Code, site: CallSite): At<Call> | undefined {
   const { path, range } = placeOf(site);
   const file = code.factsAt(path);
-  const e = file && callsAt(file, range.start)[0];
+  const calls = file ? callsAt(file, range.start) : [];
+  // Both calls of `store().save(x)` start at the same place.
+  const e = calls.find(({ callee }) => callee.end === range.end) ?? calls[0];
   return file && e && { file, e };
 }
 

@@ -5,7 +5,7 @@ import { isInRequest, requestSearchLimits, type ServerSend } from '../../../../a
 import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
-import { readsLocalState } from './local-ties';
+import { type Moved, worksOnAnyNode } from './local-ties';
 import { Obstacle } from './obstacle';
 import { callsBefore, siteKeyOf } from './server-code';
 
@@ -27,15 +27,19 @@ export function checkChangesAreNotRepeated(
     if (end === 'found') throw new Obstacle(placeOf(site), 'Each node may run this, and would then change the same process again.');
 }
 
+/** What a page or a controller does for its own user. A name without a module comes from its `use`. */
+const pageCalls = /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel)\.|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env/;
+
 /** A node that sees no more users of its own would stop the process for those of all nodes. */
-export function checkStopsAreNotDecidedLocally(code: Code, registry: string, stops: readonly CallSite[]): void {
+export function checkStopsAreNotDecidedLocally(code: Code, moved: Moved, stops: readonly CallSite[]): void {
   const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? undefined : false);
+  const mayBeLocal = (site: CallSite): boolean => !pageCalls.test(stepAt(site).calls) && !worksOnAnyNode(code, site, moved);
   for (const { site, end } of callPathsTo(stops, { ...projectCallers(code), stopAt, limits: requestSearchLimits })) {
-    const read = end === 'excluded' ? undefined : callsBefore(code, site).find((each) => readsLocalState(code, each, registry));
+    const read = end === 'excluded' ? undefined : callsBefore(code, site).find(mayBeLocal);
     if (read)
       throw new Obstacle(
         placeOf(read),
-        `\`${stepAt(read).calls}\` sees one node here, and may decide to stop a process that all nodes use.`,
+        `\`${stepAt(read).calls}\` may see only one node here, and decide to stop a process that all nodes use.`,
       );
   }
 }

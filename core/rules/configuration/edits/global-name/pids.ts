@@ -1,17 +1,21 @@
 /** Handles the calls that work only for a pid of their own node: a server's pid in its callers, or a caller's pid in the server. */
 
-import { type CallSite, callSiteOf } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { requestSearchLimits } from '../../../../analysis/servers/server-calls';
 import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../../analysis/solver/flow';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import { utilityModules } from '../../../../analysis/summaries/summary';
 import { parameterAt } from '../../../../analysis/values/flow/backward';
 import { callsTo, type FileFacts, parentOf } from '../../../../elixir/facts';
 import { type Call, type Capture, calledName } from '../../../../elixir/ir';
-import { type At, Obstacle } from './obstacle';
+import { finalUsesOf } from './holders';
+import { type At, callAt, Obstacle } from './obstacle';
 import { type Rewrite, rewrite } from './rewrite';
+import { callsInFilesWith } from './server-code';
 import { isPlainValue } from './supervisors';
+import { requestPattern, targetsAt } from './targets';
 
 const aliveFunctions = ['Process.alive?', ':erlang.is_process_alive'];
 
@@ -37,6 +41,28 @@ export function pidRewrites(code: Code, near: readonly CallSite[]): readonly Rew
     .flatMap(nodeLocalCallsIn)
     .filter((call) => !hasLocalPid(code, call) && isNear(call))
     .map(acrossNodes);
+}
+
+/** Where the pid is in the result of each call that returns one. */
+const pidPaths: Readonly<Record<string, readonly string[]>> = { lookup: ['item', '0/2'], start_child: ['1/2:ok'], whereis: [] };
+
+const anyPidFunctions =
+  /^(?:Process\.(?:send|monitor|link|unlink|exit|alive\?)|:erlang\.is_process_alive|:sys\.\w+|\w*Supervisor\.terminate_child|.*\bassign)$/;
+
+export const whereisCallsOf = (code: Code, registry: string): readonly At<Call>[] =>
+  callsInFilesWith(code, 'GenServer.whereis')
+    .filter((site) => stepAt(site).calls === 'GenServer.whereis' && targetsAt(code, site).some(({ family }) => family === registry))
+    .flatMap((site) => callAt(code, site) ?? []);
+
+/** `sources` has the lookups and starts of the servers. Their pids may go only to calls that accept one of another node. */
+export function checkUsesOfPids(code: Code, sources: readonly At<Call>[]): void {
+  const holders = sources.flatMap((at) => (roleOf(at.file.path) === 'production' ? { ...at, path: pidPaths[at.e.name] ?? [] } : []));
+  for (const { file, by, path } of finalUsesOf(code, holders)) {
+    if (by?.kind !== 'call' || path.length > 0 || utilityModules.has(by.module ?? '')) continue;
+    const name = by.module ? calledName(by) : by.name;
+    if (!requestPattern.test(name) && !anyPidFunctions.test(name))
+      throw new Obstacle({ file, e: by }, `\`${name}\` gets the pid of the process, and is not known to accept one of another node.`);
+  }
 }
 
 const nodeLocalCallsIn = (file: FileFacts): readonly At<Call | Capture>[] =>

@@ -11,21 +11,21 @@ import type { RelatedPlace, Suggestion } from '../../../../lint/rule';
 import type { ProjectFacts } from '../../../../project/project';
 import { distinctBy } from '../../../../text/collections';
 import { caveatOf } from './caveat';
-import { checkKeysAreUnique, hasGeneratedKeys } from './keys';
+import { checkKeysAreUnique, checkMessagesArePortable, hasGeneratedKeys } from './keys';
 import { listingsOf } from './listings';
-import { checkClocksAreNotCompared, checkLocalTies } from './local-ties';
+import { checkLocalTies } from './local-ties';
 import { lookupRewrites } from './lookups';
 import { membersOf, namedServersOf } from './members';
 import { nameRewrites } from './names';
 import { Obstacle } from './obstacle';
 import { openRaceRewrites } from './open-race';
 import { checkChangesAreNotRepeated, checkStopsAreNotDecidedLocally } from './other-nodes';
-import { pidRewrites } from './pids';
+import { checkUsesOfPids, pidRewrites, whereisCallsOf } from './pids';
 import { usesOfRegistry } from './registry-uses';
 import { checkNoReloadIsLost, checkNoTestExpectsRestart } from './reloads';
 import { restartRewrites, wasPermanent } from './restart';
 import { editsOf } from './rewrite';
-import { callsOfServer, withHelpers } from './server-code';
+import { callsBelowSites, callsInFunctionsGivenAt, entriesOfServer, siteKeyOf, withHelpers } from './server-code';
 import { checkCallersOfStarts } from './start-callers';
 import { startsOfServer } from './starts';
 import { checkNoStopIsReset, stopsOf } from './stops';
@@ -68,37 +68,40 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
   const lookups = uses.lookups.flatMap(({ file, e }) => callSiteOf(file, e) ?? []);
 
   const starts = members.flatMap(({ server }) => startsOfServer(project, server));
-  const inside = members.flatMap((member) => callsOfServer(code, member));
-  checkCallersOfStarts(code, starts, inside);
-  const onItsNode = withHelpers(code, inside);
-  checkLocalTies(code, registry, onItsNode, others);
   const sends = members.flatMap(({ server, name }) => sendsTo(code, server, name));
-  const addressing = [...lookups, ...sends.map(({ call }) => call)];
+  const requests = sends.map(({ call }) => call);
+  const addressing = [...lookups, ...requests];
+  const supervised = callsToSupervisors(code, starts);
+  const mended = [...lookups, ...[...uses.listings, ...supervised, ...starts].flatMap(({ file, e }) => callSiteOf(file, e) ?? [])];
+  const moved = { registry, mended: new Set(mended.map(siteKeyOf)) };
+  const callersOf = (sites: readonly CallSite[]): readonly CallSite[] =>
+    [...callPathsTo(sites, { ...projectCallers(code), limits: requestSearchLimits })].map(({ site }) => site);
+
+  const entries = members.flatMap((member) => entriesOfServer(code, member));
+  const inside = callsBelowSites(code, entries);
+  checkCallersOfStarts(code, starts, inside);
+  const given = callersOf(requests).flatMap((site) => callsInFunctionsGivenAt(code, site));
+  const onItsNode = withHelpers(code, [...entries, ...given], others);
   const restarts = members.flatMap((member) => {
     const own = starts.filter(({ module }) => module === member.server.module);
     const rewrites = own.flatMap((start) => restartRewrites(code, start));
     if (rewrites.length > 0) {
       checkNoReloadIsLost(code, member, own);
       checkNoTestExpectsRestart(project, member);
+      checkNoStopIsReset(code, member, own, { isPermanent: wasPermanent(rewrites), clients: addressing, lookups });
     }
-    if (wasPermanent(rewrites)) checkNoStopIsReset(code, stopsOf(code, member, addressing));
     checkKeysAreUnique(code, member);
     return rewrites;
   });
+  checkLocalTies(project, moved, onItsNode, others);
+  checkMessagesArePortable(code, [...requests, ...starts.map(({ site }) => site)]);
 
-  const supervised = callsToSupervisors(code, starts);
   const listings = listingsOf(project, uses, starts, supervised);
   checkChangesAreNotRepeated(code, sends, onItsNode, listings.local);
-  checkStopsAreNotDecidedLocally(code, registry, [
+  checkStopsAreNotDecidedLocally(code, moved, [
     ...members.flatMap((member) => stopsOf(code, member, addressing)),
     ...supervised.flatMap(({ file, e }) => (e.name === 'terminate_child' && callSiteOf(file, e)) || []),
   ]);
-  const clients: readonly CallSite[] = [
-    ...addressing,
-    ...[...uses.listings, ...supervised, ...starts].flatMap(({ file, e }) => callSiteOf(file, e) ?? []),
-  ];
-  const callers = [...callPathsTo(clients, { ...projectCallers(code), limits: requestSearchLimits })].map(({ site }) => site);
-  checkClocksAreNotCompared(code, inside, callers);
   const generated = members.flatMap((member) => (hasGeneratedKeys(code, member) ? member.server.module : []));
   const rewrites = [
     ...nameRewrites(uses),
@@ -107,8 +110,9 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
     ...starts.flatMap((start) => (generated.includes(start.module) ? [] : openRaceRewrites(code, start, lookups))),
     ...terminationRewrites(supervised),
     ...listings.rewrites,
-    ...pidRewrites(code, [...inside, ...callers]),
+    ...pidRewrites(code, [...callsBelowSites(code, onItsNode), ...callersOf([...requests, ...mended])]),
   ];
+  checkUsesOfPids(code, [...uses.lookups, ...starts, ...whereisCallsOf(code, registry)]);
   const edits = editsOf(distinctBy(rewrites, ({ file, range }) => `${file.path} ${range.start} ${range.end}`));
   const label = { title: 'Register it once in the cluster', caveat: caveatOf(project, others, listings.local) };
   return suggestFix(label, ...withoutOwnPath(path, edits));

@@ -1,18 +1,27 @@
 /** Finds the calls that a server's own process makes. */
 
-import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, stepAt, summaryKeyOf } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, callSitesInFunction, placeOf, stepAt, summaryKeyOf } from '../../../../analysis/calls/call-graph';
 import { sendsTo } from '../../../../analysis/servers/server-calls';
+import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
-import { reachedFrom } from '../../../../analysis/values/data-flow';
-import { calledName, hasPart } from '../../../../elixir/ir';
+import { definitionOf, reachedFrom } from '../../../../analysis/values/data-flow';
+import { children } from '../../../../elixir/ir';
+import { isOneOf } from '../../../../text/one-of';
+import { contains } from '../../../../text/positions';
+import { functionsRunAt } from './called-names';
 import type { NamedServer } from './members';
 import { callAt } from './obstacle';
+import { targetsAt } from './targets';
 
 export const siteKeyOf = ({ function: fn, at }: CallSite): string => `${summaryKeyOf(fn)} ${at}`;
 
+/** The calls in the production files that contain the word. */
+export const callsInFilesWith = (code: Code, word: string | RegExp): readonly CallSite[] =>
+  code.filesWith([word]).flatMap(({ path, functions }) => (roleOf(path) === 'production' ? functions.flatMap(callSitesInFunction) : []));
+
 /** Returns the calls, and all that they lead to in the project, except in the callbacks of other servers. */
 export function callsBelowSites(code: Code, sites: readonly CallSite[]): readonly CallSite[] {
-  const calleesAt = (site: CallSite) => (libraryEntryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)));
+  const calleesAt = (site: CallSite) => functionsRunAt(code, site);
   const functions = reachedFrom(sites.flatMap(calleesAt), (fn) => callSitesInFunction(fn).flatMap(calleesAt));
   return [...sites, ...[...functions].flatMap(callSitesInFunction)];
 }
@@ -24,35 +33,42 @@ export const callsBefore = (code: Code, site: CallSite): readonly CallSite[] =>
     callSitesInFunction(site.function).filter((each) => each.at < site.at && stepAt(each).clause === stepAt(site).clause),
   );
 
-export function callsOfCallbacks(code: Code, module: string): readonly CallSite[] {
-  const callbacks = code.functionsOf(module).filter(({ behaviour }) => behaviour !== undefined);
-  return callsBelowSites(code, callbacks.flatMap(callSitesInFunction));
-}
+const callsInCallbacks = (code: Code, module: string): readonly CallSite[] =>
+  code.functionsOf(module).flatMap((fn) => (fn.behaviour === undefined ? [] : callSitesInFunction(fn)));
 
-/** Whether the argument `index` holds `self()`. */
-export function hasOwnPid(code: Code, site: CallSite, index: number): boolean {
-  const argument = callAt(code, site)?.e.args[index];
-  return argument !== undefined && hasPart(argument, (e) => calledName(e) === 'Kernel.self');
-}
-
-/** An Agent runs the functions that its clients send. */
-export function callsOfServer(code: Code, { server, name }: NamedServer): readonly CallSite[] {
-  if (!server.isAgent) return callsOfCallbacks(code, server.module);
+/** Returns the calls that a server makes directly. An Agent runs the functions that its clients send. */
+export function entriesOfServer(code: Code, { server, name }: NamedServer): readonly CallSite[] {
+  if (!server.isAgent) return callsInCallbacks(code, server.module);
   const clients = new Set([...code.functionsOf(server.module), ...sendsTo(code, server, name).map(({ call }) => call.function)]);
-  const isSent = (site: CallSite): boolean => stepAt(site).under.some((runner) => runner.startsWith('Agent.'));
-  return callsBelowSites(code, [...clients].flatMap(callSitesInFunction).filter(isSent));
+  return [...clients].flatMap(callSitesInFunction).filter((site) => stepAt(site).under.some((runner) => runner.startsWith('Agent.')));
 }
 
-/** Adds the calls of the servers that `inside` starts, or addresses by a local name. They run on the node of their caller. */
-export function withHelpers(code: Code, inside: readonly CallSite[]): readonly CallSite[] {
-  const callsOf = (module: string) => callsOfCallbacks(code, module);
-  const helpersAt = (site: CallSite): readonly string[] => {
-    const { calls, args } = stepAt(site);
-    const isStart = /Supervisor\.start_child$/.test(calls);
-    const helper =
-      isStart || /^(?:GenServer\.(?:start|start_link|call|cast)|Kernel\.send)$/.test(calls) ? args[isStart ? 1 : 0]?.constant : undefined;
-    return helper === undefined ? [] : [helper];
-  };
-  const helpers = reachedFrom(inside.flatMap(helpersAt), (module) => callsOf(module).flatMap(helpersAt));
-  return [...inside, ...[...helpers].flatMap(callsOf)];
+/** Returns the calls in the functions that a call gets as arguments, also inside a message. A server may run them. */
+export function callsInFunctionsGivenAt(code: Code, site: CallSite): readonly CallSite[] {
+  const { file, e: call } = callAt(code, site) ?? {};
+  if (!file || !call) return [];
+  const parts = reachedFrom(call.args, (e) => (isOneOf(e.kind, 'tuple', 'list', 'map', 'pair') ? children(e) : [definitionOf(file, e)]));
+  return [...parts].flatMap((e) => {
+    if (e.kind === 'capture') return callSiteOf(file, e) ?? [];
+    return e.kind === 'fn' ? callSitesInFunction(site.function).filter((each) => contains(e.range, placeOf(each).range)) : [];
+  });
+}
+
+/** Returns the module that the call starts as a server without a name. */
+export function helperStartedAt(site: CallSite): string | undefined {
+  const { calls, arity, args } = stepAt(site);
+  return /^GenServer\.start(?:_link)?$/.test(calls) && arity === 2 ? args[0]?.constant : undefined;
+}
+
+export const serverNamed = (servers: readonly NamedServer[], atom: string | undefined): NamedServer | undefined =>
+  servers.find(({ name }) => name.kind === 'atom' && name.family === atom);
+
+/** Adds the callbacks of the servers that `entries` start, or address by a constant name. They run on the node of their caller. */
+export function withHelpers(code: Code, entries: readonly CallSite[], others: readonly NamedServer[]): readonly CallSite[] {
+  const helpersBelow = (sites: readonly CallSite[]): readonly string[] =>
+    callsBelowSites(code, sites).flatMap(
+      (site) => helperStartedAt(site) ?? targetsAt(code, site).flatMap(({ family }) => serverNamed(others, family)?.server.module ?? []),
+    );
+  const helpers = reachedFrom(helpersBelow(entries), (module) => helpersBelow(callsInCallbacks(code, module)));
+  return [...entries, ...[...helpers].flatMap((module) => callsInCallbacks(code, module))];
 }

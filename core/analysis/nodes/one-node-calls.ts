@@ -1,0 +1,23 @@
+/** Calls of the distribution modules that are no sign of a cluster. */
+
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, calledName, isAlias, isAtom, tupleItems } from '../../elixir/ir';
+import { isLocalLock } from '../values/lock-arguments';
+
+/**
+ * Whether the call is a local lock, or only reads what one node has too: the `:global` names of the form `{scope, key}`, or whether a pid
+ * is alive. *Register it once in the cluster* writes these reads before anything connects the nodes.
+ */
+export function worksOnOneNode(file: FileFacts, call: Call): boolean {
+  const [first, module, name] = call.args;
+  switch (calledName(call)) {
+    case ':global.registered_names':
+      return true;
+    case ':global.whereis_name':
+      return tupleItems(first, 2).length > 0;
+    case ':rpc.call':
+      return calledName(first) === 'Kernel.node' && isAlias(module, 'Process') && isAtom(name, 'alive?');
+    default:
+      return isLocalLock(file, call);
+  }
+}
