@@ -375,6 +375,37 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     { server: 'Presence.update(user, "room", 1, %{})', mount: 'Room.join(id, self())' },
     /`Presence\.update`.*not known/,
   ],
+  'a reset by a request that does not start the process': [
+    { client: closing, mount: 'Room.join(id, :guest)', '{Room.join(id, user), socket}': '{Room.close(id), socket}' },
+    /def close.*after this stop/,
+  ],
+  'a start just after a message that stops the process': [
+    {
+      ...transient,
+      client:
+        'def finish(id), do: GenServer.call(via(id), :finish)\n  def handle_call(:finish, _, users), do: {:stop, :normal, :ok, users}',
+      event: 'Room.finish(id)\n    Room.open(id)',
+    },
+    /^Room\.open.*after stopping/,
+  ],
+  'a reply in a local cache': [{ mount: ':ets.insert(:replies, {id, Room.join(id, :guest)})' }, /^:ets\.insert.*a reply/],
+  'a local lock around a request': [{ mount: 'Mutex.under(Locks, id, fn -> Room.join(id, :guest) end)' }, /^Mutex.*a reply/],
+  'a named process between a page and the process': [
+    { 'lib/helper.ex': helper('def handle_call(id, _, state), do: {:reply, Room.join(id, :bot), state}') },
+    /:bot.*its own `Helper`/,
+  ],
+  'local state that only the starter makes': [
+    { [`[] -> ${start}`]: `[] ->\n        :ets.insert(:titles, {id})\n        ${start}` },
+    /^:ets\.insert.*node that starts/,
+  ],
+  'a local store in a function that the starter gives': [
+    { '{__MODULE__, id}': '{__MODULE__, {id, &Scores.record/1}}' },
+    /`Scores\.record`.*not known/,
+  ],
+  'a protocol': [
+    { server: 'Saving.save(user)', 'lib/saving.ex': 'defprotocol Saving do\n  def save(user)\nend\n' },
+    /`Saving\.save`.*not known/,
+  ],
   Mnesia: [{ server: ':mnesia.dirty_write({:seen, user, 1})' }, /`:mnesia\.dirty_write`.*not known/],
   'an unknown library': [{ server: ':gproc.send({:p, :l, :room}, user)' }, /`:gproc\.send`.*not known/],
   'a cache': [{ server: 'Cachex.put(:seen, user, 1)' }, /`Cachex\.put`.*not known/],

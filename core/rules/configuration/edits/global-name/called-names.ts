@@ -40,9 +40,11 @@ export function namesCalledAt(code: Code, site: CallSite): readonly string[] {
   return isShown && isComplete ? sources.map(({ found }) => `${found.module}.${name}`) : [calls];
 }
 
-/** Returns the project's functions with this name and arity. A project's stand-in for a library does not count. */
+/** Returns the project's functions with this name and arity. A stand-in for a library does not count, nor does a protocol's head. */
 export const functionsCalled = (code: Code, name: string, arity: number): readonly Summary[] =>
-  libraryFunctions.has(name) ? [] : code.functionsNamed(name).filter((fn) => fn.minArity <= arity && arity <= fn.arity);
+  libraryFunctions.has(name)
+    ? []
+    : code.functionsNamed(name).filter((fn) => fn.heads.length > 0 && fn.minArity <= arity && arity <= fn.arity);
 
 /** Returns the project's functions that a call runs in its own process. */
 export const functionsRunAt = (code: Code, site: CallSite): readonly Summary[] =>

@@ -13,8 +13,8 @@ const anyOf = (...patterns: readonly string[]): RegExp =>
 /** `*` stands for any text. */
 const knownCalls = anyOf(
   // Computations, clocks and random values.
-  ':(lists|maps|math|queue|array|binary|string|unicode|re|sets|ordsets|orddict|gb_sets|gb_trees|proplists|calendar|rand|crypto|zlib).*',
-  '(Bitwise|Calendar|Duration|Exception|Function|JSON|Macro|Version|Ecto.(UUID|Multi|Enum)|Gettext|Timex|Money|Phoenix.HTML).*',
+  ':(lists|maps|math|queue|array|binary|string|unicode|re|sets|ordsets|orddict|gb_sets|gb_trees|proplists|calendar|rand|crypto).*',
+  '(Bitwise|Calendar|Duration|Exception|JSON|Macro|Version|Ecto.(UUID|Multi|Enum)|Gettext|Timex|Money|Phoenix.HTML).*',
   ':erlang.(phash2|*_to_binary|binary_to_(term|integer|float)|system_time|unique_integer|timestamp)|:os.(system_time|timestamp)',
   'System.(system_time|os_time|unique_integer|convert_time_unit)|:timer.(seconds|minutes|hours|tc)|:io_lib.format|:logger.*',
   'Enum.random|Application.app_dir|:code.priv_dir|(|d|n|dn)gettext',

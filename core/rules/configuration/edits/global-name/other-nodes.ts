@@ -1,13 +1,19 @@
 /** Checks that no node acts on a shared process as if it were still its own. */
 
-import { type CallSite, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, callSitesInFunction, placeOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { isInRequest, requestSearchLimits, type ServerSend } from '../../../../analysis/servers/server-calls';
 import { callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import type { Summary } from '../../../../analysis/summaries/summary';
+import { ancestorsOf } from '../../../../elixir/facts';
+import { isOneOf } from '../../../../text/one-of';
+import { contains } from '../../../../text/positions';
+import { finalUsesOf } from './holders';
 import { type Moved, worksOnAnyNode } from './local-ties';
-import { Obstacle } from './obstacle';
-import { callsBefore, siteKeyOf } from './server-code';
+import type { NamedServer } from './members';
+import { callAt, Obstacle } from './obstacle';
+import { callsBefore, callsBelowSites, siteKeyOf } from './server-code';
 
 /** A timer on each node would change the one process once for each node, unless it takes the processes from a listing of its own node. */
 export function checkChangesAreNotRepeated(
@@ -28,14 +34,58 @@ export function checkChangesAreNotRepeated(
 }
 
 /** What a page or a controller does for its own user. A name without a module comes from its `use`. */
-const pageCalls = /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel)\.|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env/;
+const pageCalls =
+  /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel|Token)\.|Presence\.(?:un)?track$|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env|^:telemetry\./;
+
+const mayBeLocal = (code: Code, site: CallSite, moved: Moved): boolean =>
+  !pageCalls.test(stepAt(site).calls) && !worksOnAnyNode(code, site, moved);
+
+/** A cache or a lock on each node kept that node's copy in order. It does not see what other nodes do to a shared process. */
+export function checkRepliesAreNotKeptLocally(code: Code, moved: Moved, requests: readonly CallSite[]): void {
+  const replies = requests.flatMap((site) => callAt(code, site) ?? []).map((call) => ({ ...call, path: [] }));
+  for (const { file, by } of finalUsesOf(code, replies)) {
+    const site = by?.kind === 'call' ? callSiteOf(file, by) : undefined;
+    if (site && roleOf(file.path) === 'production' && mayBeLocal(code, site, moved))
+      throw new Obstacle(placeOf(site), 'This gets a reply of the process, and may not see what other nodes change.');
+  }
+}
+
+/** A server with a local name may be such a cache or lock. `callers` has the calls on the paths to the requests. */
+export function checkNoLocalServerIsBetween(
+  callers: readonly CallSite[],
+  inside: readonly CallSite[],
+  others: readonly NamedServer[],
+): void {
+  const own = new Set(inside.map(siteKeyOf));
+  const isLocalServer = ({ module, name }: Summary): boolean =>
+    /^handle_(?:call|cast)$/.test(name) && others.some((other) => other.server.module === module && other.name.kind !== 'other');
+  const site = callers.find((each) => isLocalServer(each.function) && !own.has(siteKeyOf(each)));
+  if (site)
+    throw new Obstacle(placeOf(site), `Each node has its own \`${site.function.module}\`, which would not see what the others change.`);
+}
+
+/** What goes with a start happened on every node, and now happens on one. `callers` has the calls on the paths to the starts. */
+export function checkStartsSetUpNothingLocal(code: Code, moved: Moved, callers: readonly CallSite[]): void {
+  const onPath = new Set(callers.map(siteKeyOf));
+  for (const site of callers.filter((each) => roleOf(each.function.path) === 'production')) {
+    const call = callAt(code, site);
+    const choice = call && [...ancestorsOf(call.file, call.e)].findLast(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with'));
+    const goesWith = (each: CallSite): boolean =>
+      moved.mended.has(siteKeyOf(site))
+        ? stepAt(each).clause === stepAt(site).clause
+        : !!choice && contains(choice.range, placeOf(each).range);
+    const beside = callSitesInFunction(site.function).filter((each) => goesWith(each) && !onPath.has(siteKeyOf(each)));
+    const local = callsBelowSites(code, beside).find((each) => mayBeLocal(code, each, moved));
+    if (local)
+      throw new Obstacle(placeOf(local), 'This may set up something local, and would now run only on the node that starts the process.');
+  }
+}
 
 /** A node that sees no more users of its own would stop the process for those of all nodes. */
 export function checkStopsAreNotDecidedLocally(code: Code, moved: Moved, stops: readonly CallSite[]): void {
   const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? undefined : false);
-  const mayBeLocal = (site: CallSite): boolean => !pageCalls.test(stepAt(site).calls) && !worksOnAnyNode(code, site, moved);
   for (const { site, end } of callPathsTo(stops, { ...projectCallers(code), stopAt, limits: requestSearchLimits })) {
-    const read = end === 'excluded' ? undefined : callsBefore(code, site).find(mayBeLocal);
+    const read = end === 'excluded' ? undefined : callsBefore(code, site).find((each) => mayBeLocal(code, each, moved));
     if (read)
       throw new Obstacle(
         placeOf(read),

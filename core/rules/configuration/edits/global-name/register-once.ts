@@ -19,7 +19,13 @@ import { membersOf, namedServersOf } from './members';
 import { nameRewrites } from './names';
 import { Obstacle } from './obstacle';
 import { openRaceRewrites } from './open-race';
-import { checkChangesAreNotRepeated, checkStopsAreNotDecidedLocally } from './other-nodes';
+import {
+  checkChangesAreNotRepeated,
+  checkNoLocalServerIsBetween,
+  checkRepliesAreNotKeptLocally,
+  checkStartsSetUpNothingLocal,
+  checkStopsAreNotDecidedLocally,
+} from './other-nodes';
 import { checkUsesOfPids, pidRewrites, whereisCallsOf } from './pids';
 import { usesOfRegistry } from './registry-uses';
 import { checkNoReloadIsLost, checkNoTestExpectsRestart } from './reloads';
@@ -79,8 +85,13 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
 
   const entries = members.flatMap((member) => entriesOfServer(code, member));
   const inside = callsBelowSites(code, entries);
-  checkCallersOfStarts(code, starts, inside);
-  const given = callersOf(requests).flatMap((site) => callsInFunctionsGivenAt(code, site));
+  const stops = [
+    ...members.flatMap((member) => stopsOf(code, member, addressing)),
+    ...supervised.flatMap(({ file, e }) => (e.name === 'terminate_child' && callSiteOf(file, e)) || []),
+  ];
+  checkCallersOfStarts(code, starts, inside, stops);
+  const [senders, starters] = [callersOf(requests), callersOf(starts.map(({ site }) => site))];
+  const given = [...senders, ...starters].flatMap((site) => callsInFunctionsGivenAt(code, site));
   const onItsNode = withHelpers(code, [...entries, ...given], others);
   const restarts = members.flatMap((member) => {
     const own = starts.filter(({ module }) => module === member.server.module);
@@ -98,10 +109,10 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
 
   const listings = listingsOf(project, uses, starts, supervised);
   checkChangesAreNotRepeated(code, sends, onItsNode, listings.local);
-  checkStopsAreNotDecidedLocally(code, moved, [
-    ...members.flatMap((member) => stopsOf(code, member, addressing)),
-    ...supervised.flatMap(({ file, e }) => (e.name === 'terminate_child' && callSiteOf(file, e)) || []),
-  ]);
+  checkStopsAreNotDecidedLocally(code, moved, stops);
+  checkRepliesAreNotKeptLocally(code, moved, requests);
+  checkNoLocalServerIsBetween(senders, onItsNode, others);
+  checkStartsSetUpNothingLocal(code, moved, starters);
   const generated = members.flatMap((member) => (hasGeneratedKeys(code, member) ? member.server.module : []));
   const rewrites = [
     ...nameRewrites(uses),
@@ -110,7 +121,7 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
     ...starts.flatMap((start) => (generated.includes(start.module) ? [] : openRaceRewrites(code, start, lookups))),
     ...terminationRewrites(supervised),
     ...listings.rewrites,
-    ...pidRewrites(code, [...callsBelowSites(code, onItsNode), ...callersOf([...requests, ...mended])]),
+    ...pidRewrites(code, [...callsBelowSites(code, onItsNode), ...senders, ...callersOf(mended)]),
   ];
   checkUsesOfPids(code, [...uses.lookups, ...starts, ...whereisCallsOf(code, registry)]);
   const edits = editsOf(distinctBy(rewrites, ({ file, range }) => `${file.path} ${range.start} ${range.end}`));

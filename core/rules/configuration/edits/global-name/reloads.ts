@@ -14,24 +14,27 @@ import type { Start } from './starts';
 
 export function checkNoReloadIsLost(code: Code, member: NamedServer, starts: readonly Start[]): void {
   const load = callsAtStart(code, member).find((site) => mayLoad(code, site));
-  if (load && !isStartedByEachRequest(code, member, starts))
+  if (load && !isStartedByEachRequest(code, sendingSitesOf(code, member), starts))
     throw new Obstacle(
       placeOf(load),
       'A restart may load stored state here. The edit ends restarts, and not every request starts the process.',
     );
 }
 
-export function isStartedByEachRequest(code: Code, member: NamedServer, starts: readonly Start[]): boolean {
+export const sendingSitesOf = (code: Code, { server, name }: NamedServer): readonly CallSite[] =>
+  sendsTo(code, server, name).map(({ site }) => site);
+
+export function isStartedByEachRequest(code: Code, sends: readonly CallSite[], starts: readonly Start[]): boolean {
   const keys = new Set(starts.map(({ site }) => siteKeyOf(site)));
-  return isBeforeEachSend(code, member, (site) => keys.has(siteKeyOf(site)));
+  return isBeforeEachSend(code, sends, (site) => keys.has(siteKeyOf(site)));
 }
 
 /** Whether each request makes such a call before it sends to the server. `exempt` matches the names of requests that need not. */
-export function isBeforeEachSend(code: Code, { server, name }: NamedServer, is: (site: CallSite) => boolean, exempt?: RegExp): boolean {
+export function isBeforeEachSend(code: Code, sends: readonly CallSite[], is: (site: CallSite) => boolean, exempt?: RegExp): boolean {
   const isPrepared = (path: RequestPath): boolean =>
     exempt?.test(path[0].function.name) || path.some((on) => callsBefore(code, on).some(is));
   // One search for each send, since a search visits a caller only once.
-  return sendsTo(code, server, name).every(({ site }) => requestsReaching(code, [site], { throughServers: true }).every(isPrepared));
+  return sends.every((site) => requestsReaching(code, [site], { throughServers: true }).every(isPrepared));
 }
 
 export function checkNoTestExpectsRestart(project: ProjectFacts, { server }: NamedServer): void {

@@ -9,8 +9,9 @@ import { Obstacle } from './obstacle';
 import { callsBefore, siteKeyOf } from './server-code';
 import type { Start } from './starts';
 
-/** `inside` has the calls of the registry's servers, which run once in the cluster. */
-export function checkCallersOfStarts(code: Code, starts: readonly Start[], inside: readonly CallSite[]): void {
+/** `inside` has the calls of the registry's servers, which run once in the cluster, and `stops` those that stop them. */
+export function checkCallersOfStarts(code: Code, starts: readonly Start[], inside: readonly CallSite[], stops: readonly CallSite[]): void {
+  const stopping = new Set(stops.map(siteKeyOf));
   const keys = new Set(inside.flatMap((site) => (site.function.behaviour ? siteKeyOf(site) : [])));
   const stopAt = (site: CallSite): boolean | undefined => {
     if (roleOf(site.function.path) !== 'production' || isInRequest(code, site) || keys.has(siteKeyOf(site))) return false;
@@ -22,7 +23,7 @@ export function checkCallersOfStarts(code: Code, starts: readonly Start[], insid
     // A key that every node starts by itself would fail to start on all but the first.
     if (end === 'found' || end === 'limit' || (end === 'uncalled' && (behaviour !== undefined || code.isNamedAsValue(module, name))))
       throw new Obstacle(placeOf(site), 'Each node may start a process from here, without a request.');
-    if (roleOf(path) === 'production' && callsBefore(code, site).some(isStop))
+    if (roleOf(path) === 'production' && callsBefore(code, site).some((each) => stopping.has(siteKeyOf(each)) || isStop(each)))
       throw new Obstacle(placeOf(site), 'This starts a process just after stopping one, whose name may still be taken on this node.');
   }
 }

@@ -15,7 +15,7 @@ import { hasAnyEffect } from '../../../../libraries/functions';
 import { functionsRunAt } from './called-names';
 import type { NamedServer } from './members';
 import { type At, callAt, Obstacle } from './obstacle';
-import { isBeforeEachSend, isStartedByEachRequest } from './reloads';
+import { isBeforeEachSend, isStartedByEachRequest, sendingSitesOf } from './reloads';
 import { callsBelowSites, entriesOfServer, siteKeyOf } from './server-code';
 import type { Start } from './starts';
 
@@ -70,7 +70,9 @@ export function checkNoStopIsReset(
 ): void {
   const isRestarted = (reason: string | undefined): boolean => isPermanent || !/^:?(?:normal|shutdown)$/.test(reason ?? '');
   const stopAt = (site: CallSite) => isInRequest(code, site) || site.function.behaviour !== undefined || undefined;
-  const direct = directStopsOf(code, member, clients).find(
+  const stops = directStopsOf(code, member, clients);
+  const sends = [...sendingSitesOf(code, member), ...stops];
+  const direct = stops.find(
     (site) =>
       isRestarted(stepAt(site).arity === 1 ? 'normal' : stepAt(site).args[1]?.constant) &&
       someCallPath(site, { ...projectCallers(code), stopAt, limits: requestSearchLimits }).answer !== 'no',
@@ -78,9 +80,9 @@ export function checkNoStopIsReset(
   const checks = new Set([...lookups, ...starts.map(({ site }) => site)].map(siteKeyOf));
   const isCheck = (site: CallSite): boolean => checks.has(siteKeyOf(site)) || stepAt(site).calls === 'GenServer.whereis';
   // Nobody is left in an abandoned process, so only a new visitor can find it gone.
-  const isEnd = (stop: At): boolean => isAbandoned(code, stop) && isBeforeEachSend(code, member, isCheck, /^(?:handle_\w+|terminate)$/);
+  const isEnd = (stop: At): boolean => isAbandoned(code, stop) && isBeforeEachSend(code, sends, isCheck, /^(?:handle_\w+|terminate)$/);
   const stop = direct ? placeOf(direct) : ownStopsOf(code, member).find((own) => isRestarted(own.reason) && !isEnd(own));
-  if (stop && !isStartedByEachRequest(code, member, starts))
+  if (stop && !isStartedByEachRequest(code, sends, starts))
     throw new Obstacle(
       stop,
       'The supervisor restarts the process after this stop, and the edit ends restarts. If it should stay stopped, set `restart: :temporary` first.',
