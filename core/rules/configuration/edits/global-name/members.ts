@@ -8,8 +8,7 @@ import type { Code } from '../../../../analysis/summaries/project-code';
 import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../../../../elixir/facts';
 import { calledName, type Expr, tupleItems } from '../../../../elixir/ir';
-import { localStoreCommentAt } from '../../../../lint/local-on-purpose';
-import { parseDirectives } from '../../../../lint/suppression';
+import { isLocalOnPurpose } from '../../../../lint/edits/suppressed';
 import { contains } from '../../../../text/positions';
 import { finalUsesOf } from './holders';
 import { type At, Obstacle } from './obstacle';
@@ -35,7 +34,7 @@ export function membersOf(code: Code, all: readonly NamedServer[], { registry, n
   if (other) throw new Obstacle(other.name.at, `\`${other.server.module}\` also runs under this name, which stays local.`);
   for (const { server } of members) {
     const state = localStateOf(code, server);
-    if (!state || state.exemption || isSuppressed(code, server))
+    if (!state || state.exemption || isLocalOnPurpose(code, server, 'state-on-one-node', `process ${server.module}`))
       throw new Obstacle(server, `The registry also holds \`${server.module}\`, which may be local on purpose.`);
   }
   checkNamesAreOnlyFor(
@@ -44,15 +43,6 @@ export function membersOf(code: Code, all: readonly NamedServer[], { registry, n
     names.filter(({ file }) => roleOf(file.path) !== 'test'),
   );
   return members;
-}
-
-function isSuppressed(code: Code, server: Server): boolean {
-  const file = code.factsAt(server.path);
-  const comments = file ? parseDirectives(file).filter(({ covers }) => covers(server.range.start)) : [];
-  return (
-    comments.some(({ rules }) => rules.some(({ id }) => id === 'state-on-one-node')) ||
-    localStoreCommentAt(code, server, `process ${server.module}`) !== undefined
-  );
 }
 
 const addressingModules = [...serverModules, ':gen_server', ':sys'];

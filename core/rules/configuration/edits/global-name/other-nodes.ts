@@ -7,6 +7,7 @@ import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import type { Summary } from '../../../../analysis/summaries/summary';
 import { ancestorsOf } from '../../../../elixir/facts';
+import { pageCalls } from '../../../../libraries/any-node';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { finalUsesOf } from './holders';
@@ -32,10 +33,6 @@ export function checkChangesAreNotRepeated(
   for (const { site, end } of callPathsTo(changes, { ...projectCallers(code), stopAt, limits: requestSearchLimits }))
     if (end === 'found') throw new Obstacle(placeOf(site), 'Each node may run this, and would then change the same process again.');
 }
-
-/** What a page or a controller does for its own user. A name without a module comes from its `use`. */
-const pageCalls =
-  /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel|Token)\.|Presence\.(?:un)?track$|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env|^:telemetry\./;
 
 const mayBeLocal = (code: Code, site: CallSite, moved: Moved): boolean =>
   !pageCalls.test(stepAt(site).calls) && !worksOnAnyNode(code, site, moved);
@@ -69,7 +66,7 @@ export function checkStartsSetUpNothingLocal(code: Code, moved: Moved, callers: 
   const onPath = new Set(callers.map(siteKeyOf));
   for (const site of callers.filter((each) => roleOf(each.function.path) === 'production')) {
     const call = callAt(code, site);
-    const choice = call && [...ancestorsOf(call.file, call.e)].findLast(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with'));
+    const choice = call && [...ancestorsOf(call.file, call.e)].filter(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with')).at(-1);
     const goesWith = (each: CallSite): boolean =>
       moved.mended.has(siteKeyOf(site))
         ? stepAt(each).clause === stepAt(site).clause

@@ -1,6 +1,7 @@
 /** Makes a child `:temporary`. A supervisor that restarts the copy which a heal has killed fails, and takes all its children with it. */
 
 import { moduleWithFile } from '../../../../analysis/calls/callees';
+import { serverModules } from '../../../../analysis/servers/servers';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { definitionOf, resultsOfFunction } from '../../../../analysis/values/data-flow';
 import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
@@ -35,7 +36,7 @@ export const wasPermanent = (rewrites: readonly Rewrite[]): boolean =>
 
 /** Another `use` may override the `child_spec/1` that `use GenServer` defines. */
 function setRestartOfUse(file: FileFacts, { uses, inherited }: ModuleDef, start: Start): readonly Rewrite[] {
-  const use = uses.find(({ module }) => /^(?:GenServer|Agent|GenStateMachine)$/.test(module));
+  const use = uses.find(({ module }) => serverModules.includes(module));
   const isWritten = use && new RegExp(String.raw`^use[ (]${use.module}\b`).test(textOf(file, use.range));
   if (!use || !isWritten || inherited.some(({ name }) => name === 'child_spec')) throw new Obstacle(start, notFound);
   if (use.options) return setRestart({ file, e: use.options });

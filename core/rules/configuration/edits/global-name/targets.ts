@@ -2,6 +2,7 @@
 
 import { type CallSite, stepAt } from '../../../../analysis/calls/call-graph';
 import { nameFlow, type ProcessName } from '../../../../analysis/servers/process-names';
+import { serverModules } from '../../../../analysis/servers/servers';
 import { defineFlow } from '../../../../analysis/solver/flow';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { settingReaders } from '../../../../analysis/values/known-functions';
@@ -9,7 +10,7 @@ import { calledName } from '../../../../elixir/ir';
 import { callAt } from './obstacle';
 
 /** Calls whose first argument is a server. */
-export const requestPattern = /^(?:(?:GenServer|GenStateMachine|:gen_server|:gen_statem)\.(?:call|cast|stop|whereis)|Agent\.(?!start)\w+)$/;
+export const requestPattern = new RegExp(String.raw`^(?:(?:${serverModules.join('|')})\.(?:call|cast|stop|whereis)|Agent\.(?!start)\w+)$`);
 
 /** Calls whose first argument is a tracked process. */
 export const trackerPattern = /\bPresence\.update$/;
