@@ -8,13 +8,14 @@ import { digestLength, digestOf } from './cache/digest';
 import type { CacheStorage } from './cache/history';
 import type { StoredCache } from './cache/stored';
 import { disk, readRegularFile } from './disk';
+import type { MemoStorage, StoredMemo } from './disk-memo';
 import { type Environment, removeOldest, userCacheFolder } from './user-folder';
 
 /** No method throws: a missing, full or read-only home directory only causes cache misses. */
-export interface CacheFiles {
-  read(key: string): StoredCache | undefined;
+export interface CacheFiles<Stored = StoredCache> {
+  read(key: string): Stored | undefined;
   /** Replaces the file atomically. With concurrent runs, the last write wins. */
-  write(key: string, stored: StoredCache): void;
+  write(key: string, stored: Stored): void;
   /** Removes the oldest cache files, if this run wrote one. Keeps all that this run read, even beyond the usual limit. */
   evict(): void;
 }
@@ -32,7 +33,7 @@ export interface CacheOwner {
   readonly prefix?: string;
 }
 
-export function openCacheFiles({ env, program, prefix = '' }: CacheOwner): CacheFiles {
+export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = '' }: CacheOwner): CacheFiles<Stored> {
   const nameOf = (key: string): string => prefix + digestOf(key);
   let build: string | undefined;
   const checksumOf = (key: string, content: Buffer): string =>
@@ -87,11 +88,23 @@ export function openServerStorage(owner: Omit<CacheOwner, 'prefix'>): CacheStora
   };
 }
 
+/** What `decide` has read of one project. It has a file of its own, which is much smaller than that of `check`. */
+export function openWizardStorage({ env, program }: CacheOwner, key: string): MemoStorage {
+  const files = openCacheFiles<StoredMemo>({ env, program, prefix: 'wizard-' });
+  return {
+    read: () => files.read(key),
+    write(stored) {
+      files.write(key, stored);
+      files.evict();
+    },
+  };
+}
+
 /**
  * Serialises the cache after `free` bytes reserved for the checksum. Prepending it later would copy the whole buffer at the peak of memory
  * use.
  */
-function serializeAtOffset(free: number, stored: StoredCache): Buffer {
+function serializeAtOffset(free: number, stored: unknown): Buffer {
   const serializer = new DefaultSerializer();
   serializer.writeRawBytes(Buffer.alloc(free));
   serializer.writeHeader();

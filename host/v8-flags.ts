@@ -15,6 +15,11 @@ export function tuneForCommands(): void {
   setFlagsFromString('--heap-growing-percent=20');
 }
 
+/** V8 frees the bytecode of functions that ran only at the start. The bytecode cache, which is written at the exit, needs them most. */
+export function keepBytecode(): void {
+  if (nodeMajorVersion <= 24) setFlagsFromString('--no-flush-bytecode');
+}
+
 /**
  * Makes the JIT less eager. `check` spreads its time over thousands of functions, and optimising all warm ones with inlining costs more
  * than the check itself.

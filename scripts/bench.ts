@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { buildProducts } from './bundling/products';
 import { stop } from './stop';
 
-const names = ['compare', 'consistency', 'copy', 'doctor', 'drill', 'editor', 'planted', 'race', 'raft', 'two-nodes', 'verify'];
+const names = ['commands', 'compare', 'consistency', 'copy', 'doctor', 'drill', 'editor', 'planted', 'race', 'raft', 'two-nodes', 'verify'];
 
 const args = process.argv.slice(2);
 const name = names.find((each) => each === args[0]);

@@ -43,7 +43,7 @@ const files = new Map<string, string>([
   ...indexFiles(),
   ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
   ...[...pages].map(([file, page]) => [file, wrapMarkdown(page)] as const),
-  ['cli/src/options/known-names.json', formatWithBiome('names.json', knownNamesJson())],
+  ['cli/src/options/known-names.json', formatWithBiome('names.json', await knownNamesJson())],
   ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
   [committedSnippetsFile, formatWithBiome('snippets.json', snippetFiles(root, snippets).committed)],
   ['design/code/suites.json', formatWithBiome('suites.json', suitesJson())],

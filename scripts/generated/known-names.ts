@@ -5,7 +5,8 @@
 import { commands } from '../../cli/src/commands/index';
 import { hypotheses } from '../../doctor/causes';
 
-export function knownNamesJson(): string {
-  const flags = Object.fromEntries(Object.entries(commands).map(([name, command]) => [name, Object.keys(command.flags)]));
+export async function knownNamesJson(): Promise<string> {
+  const flags: Record<string, readonly string[]> = {};
+  for (const [name, { load }] of Object.entries(commands)) flags[name] = Object.keys((await load()).flags);
   return JSON.stringify({ causeIds: [...hypotheses.keys()].sort(), flagsOfCommands: flags });
 }

@@ -2,9 +2,10 @@
 // Compares `netsplit check` with `ast-grep scan` (ten patterns) on a copy of each project (default: examples/tickets). Needs GNU time.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { type Cost, copyOfProject, forgetResults, measureCommand, medians } from './cost';
 import { grownProject } from './grown-project';
 
 const rounds = 5;
@@ -22,21 +23,13 @@ const patterns = [
   'case $ANSWER do $$$ end',
 ];
 
-/** Times are in seconds, and peak memory is in megabytes. */
-interface Cost {
-  readonly wall: number;
-  readonly cpu: number;
-  readonly memory: number;
-}
-
 type ProjectReplicator = (folder: string, copies: number, project: string) => string;
 
 function compare(folder: string, grow: ProjectReplicator | undefined, print: (line: string) => void): void {
   const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-compare-'));
   try {
-    const project = path.join(scratch, 'project');
-    cpSync(folder, project, { recursive: true, filter: (file) => !/^(?:\.git|deps|_build|node_modules)$/.test(path.basename(file)) });
-    print(`\n${folder.padEnd(40)}       wall  processor     memory  times ast-grep`);
+    const project = copyOfProject(folder, scratch);
+    print(`\n${folder.padEnd(40)}       wall  processor     memory  times ast-grep's CPU`);
     compareRuns(project, scratch, print);
     if (grow) compareSizes((copies) => grow(project, copies, path.join(scratch, `copies-${copies}`)), scratch, print);
   } finally {
@@ -60,7 +53,7 @@ function compareRuns(project: string, scratch: string, print: (line: string) => 
   const other = medians(runs.map((run) => run['ast-grep']));
   for (const name of Object.keys(runs[0] ?? {}) as (keyof (typeof runs)[number])[]) {
     const { wall, cpu, memory } = medians(runs.map((run) => run[name]));
-    const cells = [`${wall.toFixed(2)} s`, `${cpu.toFixed(2)} s`, `${memory.toFixed(0)} MB`, (wall / other.wall).toFixed(2)];
+    const cells = [`${wall.toFixed(2)} s`, `${cpu.toFixed(2)} s`, `${memory.toFixed(0)} MB`, (cpu / other.cpu).toFixed(2)];
     print(name.padEnd(40) + cells.map((cell) => cell.padStart(11)).join(''));
   }
 }
@@ -88,7 +81,7 @@ const check = (project: string, scratch: string): Cost =>
   measureCommand([process.execPath, path.resolve('dist/cli.js'), 'check', project], scratch);
 
 function firstCheck(project: string, scratch: string): Cost {
-  rmSync(path.join(scratch, 'cache'), { recursive: true, force: true });
+  forgetResults(scratch);
   return check(project, scratch);
 }
 
@@ -115,22 +108,6 @@ function astGrepScanner(scratch: string): (project: string) => Cost {
     patterns.map((pattern, at) => `id: rule-${at}\nmessage: found\nlanguage: elixir\nrule: { pattern: '${pattern}' }\n`).join('---\n'),
   );
   return (project) => measureCommand([stdout.trim(), 'scan', '--rule', rules, '--report-style', 'short', project], scratch);
-}
-
-function measureCommand(command: readonly string[], scratch: string): Cost {
-  const report = path.join(scratch, 'time');
-  const { error, status, stderr } = spawnSync('time', ['-q', '-o', report, '-f', '%e %U %S %M', ...command], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    env: { ...process.env, XDG_CACHE_HOME: path.join(scratch, 'cache') },
-  });
-  if (error || (status !== 0 && status !== 1)) throw error ?? new Error(`${command.join(' ')} failed: ${stderr}`);
-  const [wall = 0, user = 0, system = 0, memory = 0] = readFileSync(report, 'utf8').trim().split(' ').map(Number);
-  return { wall, cpu: user + system, memory: memory / 1000 };
-}
-
-function medians(runs: readonly Cost[]): Cost {
-  const median = (name: keyof Cost): number => runs.map((run) => run[name]).sort((a, b) => a - b)[runs.length >> 1] ?? Number.NaN;
-  return { wall: median('wall'), cpu: median('cpu'), memory: median('memory') };
 }
 
 const folders = process.argv.slice(2).filter((argument) => argument !== '--no-growth');

@@ -21,9 +21,10 @@ function installation(t: TestContext) {
 }
 
 // No other test would notice if V8 rejected the bytecode: runs would only be slower.
-test('V8 accepts the bytecode of both bundles on the second run', async () => {
+test('V8 accepts the bytecode on the second run, under each set of flags', async (t) => {
+  const cwd = directory(t, { 'a.ex': ':ok\n' });
   for (const command of ['check', 'rules']) {
-    const run = () => asProcess([command, '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
+    const run = () => asProcess([command], { cwd, env: { NODE_DEBUG: 'netsplit' } });
     await run();
     assert.match((await run()).stderr, /loaded as bytecode/);
   }
@@ -37,6 +38,21 @@ test('bytecode is cached separately for a changed source of equal length, and fo
   assert.deepEqual([await run(), await run([], flags)], ['old, bytecode', 'old, bytecode']);
   write(cwd, { 'commands.js': scriptThatPrints('new') });
   assert.deepEqual([await run(), await run()], ['new, compiled', 'new, bytecode']);
+});
+
+test('bytecode is not saved by a run that fails, and that of `--help` does not serve the command', async (t) => {
+  const { cwd, run, folder } = installation(t);
+  await run(['--help']);
+  assert.deepEqual([await run(), await run()], ['old, compiled', 'old, bytecode']);
+  write(cwd, { 'commands.js': 'process.exitCode = 2' });
+  await assert.rejects(run());
+  assert.equal(readdirSync(folder).length, 2);
+});
+
+test('--version loads no bundle', async (t) => {
+  const cwd = directory(t, { 'dist/cli.js': readFileSync('dist/cli.js'), 'package.json': '{ "version": "1.2.3" }' });
+  const outcome = await asProcess(['--version'], { cwd, bundle: path.join(cwd, 'dist/cli.js') });
+  assert.deepEqual(outcome, { status: 0, stdout: '1.2.3\n', stderr: '' });
 });
 
 test('bytecode that is empty, cut off, altered or writable by others is replaced', async (t) => {
@@ -68,7 +84,7 @@ test('--no-cache writes no bytecode, and a cache that cannot be written is no er
 
 test('the oldest entries and abandoned temporary files are removed, and other files stay', async (t) => {
   const { run, folder } = installation(t);
-  const entries = [...'012345678'].map((digit) => `${digit.repeat(40)}.bytecode`);
+  const entries = Array.from({ length: 25 }, (_, at) => `${String(at).padStart(40, '0')}.bytecode`);
   const oldestFirst = ['notes.txt', `${entries[0]}.abandoned`, ...entries];
   for (const [seconds, name] of oldestFirst.entries()) {
     write(folder, { [name]: '' });

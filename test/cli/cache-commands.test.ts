@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { formatNames } from '../../cli/src/format/formats';
 import { rules } from '../../core/rules/index';
 import { cacheClearingSource, clusteredApplication, files, inTransaction } from '../support/cross-file';
 import { changingProject, randomFrom } from '../support/random-changes';
 import { watchRules } from '../support/watch-rules';
-import { directory, netsplit, write } from './netsplit';
+import { directory, elapsedSource, netsplit, type Outcome, write } from './netsplit';
 
 const singleton = (name: string) =>
   `defmodule ${name} do\n  use GenServer\n  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})\nend\n`;
@@ -68,10 +69,48 @@ for (const format of ['pretty', 'concise', 'sarif']) {
   });
 }
 
+const edited = {
+  ...shop,
+  'lib/elapsed.ex': elapsedSource,
+  'lib/broken.ex': 'defmodule Broken do\n  def f, do: (:rpc.call(\nend\n',
+  'lib/right.ex': 'defmodule Right do\n  def f(node), do: {:ok, _} = :erpc.call(node, M, :f, [], 5_000)\nend\n',
+};
+
+test('each format has the same findings, edits and notes, whichever formats have filled the cache', async (t) => {
+  const cwd = directory(t, edited);
+  const right = new Map<string, Outcome>();
+  for (const format of formatNames) right.set(format, await cachedRunner(t, cwd)('check', '--format', format, '--no-cache'));
+  assert.match(right.get('pretty')?.stdout ?? '', /= fix: /);
+  assert.match(right.get('pretty')?.stdout ?? '', /1 has a suggestion/);
+  assert.match(right.get('concise')?.stderr ?? '', /broken\.ex.+not fully checked/);
+  for (const first of ['concise', 'sarif', 'pretty']) {
+    const run = cachedRunner(t, cwd);
+    for (const format of [first, ...formatNames, first])
+      assert.deepEqual(await run('check', '--format', format), right.get(format), `${format} after ${first}`);
+  }
+});
+
+test('another format lints only the files whose edits it lacks, and only once', async (t) => {
+  const cwd = directory(t, edited);
+  const linted = watchRules(t);
+  async function lintedBy(run: ReturnType<typeof cachedRunner>, ...formats: readonly string[]) {
+    for (const format of formats) await run('check', '--format', format);
+    return linted();
+  }
+  const [pipeFirst, terminalFirst] = [cachedRunner(t, cwd), cachedRunner(t, cwd)];
+  assert.ok((await lintedBy(pipeFirst, 'concise')).includes('lib/right.ex'));
+  const again = await lintedBy(pipeFirst, 'pretty', 'sarif');
+  assert.deepEqual([again.includes('lib/elapsed.ex'), again.includes('lib/right.ex')], [true, false]);
+  assert.deepEqual(await lintedBy(pipeFirst, ...formatNames), []);
+  await lintedBy(terminalFirst, 'pretty');
+  assert.deepEqual(await lintedBy(terminalFirst, 'concise', 'json', 'github'), []);
+});
+
 test('--no-cache writes no cache', async (t) => {
   const home = directory(t, {});
   const run = cachedRunner(t, directory(t, shop), home);
   for (const command of ['review', 'doctor']) assert.notEqual((await run(command, '--no-cache')).status, 2);
+  assert.equal((await run('decide', '--kind', 'cart', '--no-cache')).status, 0);
   assert.deepEqual(readdirSync(home), ['.git']);
 });
 

@@ -390,7 +390,7 @@ test('an edit of mix.exs lints the changed files and those that connect the node
     { path: 'mix.exs', text: read(cwd, 'mix.exs').replace('{:phoenix,', '{:ra, "~> 2.0"}, {:phoenix,') },
     { path: 'lib/new.ex', text: call('New') },
   ];
-  await outlookAt(await workspaceAround(cwd)(), [recording], withForwardSlashes(cwd), files);
+  await outlookAt(await workspaceAround(cwd).open(), [recording], withForwardSlashes(cwd), files);
   assert.deepEqual([...linted].sort(), [runtime, 'lib/new.ex', 'lib/shop/application.ex', 'mix.exs']);
 });
 

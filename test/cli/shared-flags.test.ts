@@ -16,7 +16,7 @@ import { validSarif } from './sarif';
 
 const names = ['check', 'doctor', 'race', 'drill'] as const;
 
-const run = (name: string, args: string, cwd: string) => inProcess(commands[name]!, args.split(' '), cwd);
+const run = async (name: string, args: string, cwd: string) => inProcess(await commands[name]!.load(), args.split(' '), cwd);
 
 /** A repository whose project is in `app`. */
 function repository(t: TestContext): string {
@@ -26,9 +26,10 @@ function repository(t: TestContext): string {
   return cwd;
 }
 
-test('help for shared flags and exit statuses is identical across commands, except for formats and defaults', () => {
-  const [first, ...others] = names.map((name) => {
-    const [section = ''] = /^Flags of check, doctor, race and drill:[\s\S]+^Exit status: .+\n\nExamples:/m.exec(commands[name]!.help) ?? [];
+test('help for shared flags and exit statuses is identical across commands, except for formats and defaults', async () => {
+  const loaded = await Promise.all(names.map((name) => commands[name]!.load()));
+  const [first, ...others] = loaded.map(({ help }) => {
+    const [section = ''] = /^Flags of check, doctor, race and drill:[\s\S]+^Exit status: .+\n\nExamples:/m.exec(help) ?? [];
     return section.replace(', events', '').replace(/\(default: (?:pretty.*|warning|info)\)/g, '');
   });
   assert.match(first ?? '', /--format.+--output-file.+--rule.+--baseline.+--fail-on.+--project.+--config.+--no-progress/s);

@@ -54,7 +54,6 @@ test('turning off the rule of a failure is no fix, and fails in JUnit', async (t
   const results: VerifyRun = { root, repository: root, ref: 'HEAD', commit: 'HEAD', ...versions };
   const report = labCommand({
     name: 'verify',
-    summary: '',
     help: '',
     flags: verifyFlags,
     run: (...rest) => reportVerdict(results, ...rest),

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { readBuildVersion } from '../../cli/src/output/tool-info';
+import { readBuildVersion } from '../../cli/src/process/build-version';
 import { recordCommit } from '../../scripts/bundling/commit';
 import { asProcess, directory, git, repository, write } from './netsplit';
 

@@ -11,7 +11,7 @@ import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import test, { before, describe } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { readBuildVersion } from '../../cli/src/output/tool-info';
+import { readBuildVersion } from '../../cli/src/process/build-version';
 import { oldestTargetOtp, writeMixArchive } from '../../scripts/bundling/mix';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { assertSucceeds, inTerminal, packageIn, shell, spawnInteractive, toolchains } from '../support/mix-package';

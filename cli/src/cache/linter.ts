@@ -1,6 +1,8 @@
 /** Wraps a linter so that it returns cached results while they are valid. */
 
 import type { CacheSlot } from '../../../core/analysis/sources/source-file';
+import { firstFound } from '../../../core/elixir/facts';
+import { editKindsOf } from '../../../core/lint/explain';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { rules as allRules } from '../../../core/rules/index';
@@ -16,7 +18,9 @@ interface StoredFindings extends StoredResult {
 }
 
 /** A file has one result of each kind, so that a run of one kind does not replace the results of another. */
-type FindingsKind = 'findings' | 'findings with suggestions' | 'findings of some rules';
+type FindingsKind = (typeof kindsOfAllRules)[number] | 'findings of some rules';
+
+const kindsOfAllRules = ['findings', 'findings with fixes', 'findings with suggestions'] as const;
 
 /** With `ignoresEdits`, the findings may have the edits of another run, or none. */
 export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cache, ignoresEdits = false): FileLinter {
@@ -37,19 +41,26 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   /** A rule can yield to another, so the findings of some rules are not a subset of those of all. */
   function kindOf(job: LintJob): FindingsKind {
     if (!hasAllRules) return 'findings of some rules';
-    return job.formatting ? 'findings with suggestions' : 'findings';
+    if (job.formatting) return 'findings with suggestions';
+    return job.fixFormatting ? 'findings with fixes' : 'findings';
   }
 
   const findingsSlot = (job: LintJob, kind: FindingsKind): CacheSlot =>
     slotOf(job, kind, [job.settings.identity(), rulesKey, ...job.candidates.map(({ id }) => id)].join());
+
+  /** A finding may also take the suggestions of its duplicates. */
+  const mayHaveEdits = ({ rule, duplicates }: StoredResult['findings'][number]): boolean =>
+    duplicates !== undefined || editKindsOf(byId.get(rule) as Rule).length > 0;
 
   /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
   function findingsFor(job: LintJob): StoredFindings | undefined {
     if (job.previous) return undefined;
     const find = (kind: FindingsKind) => cache.of(job.settings.root).find<StoredFindings>(findingsSlot(job, kind));
     const own = find(kindOf(job));
-    if (ignoresEdits) return own ?? find('findings with suggestions');
-    return own?.widths === widthsOf(job) ? own : undefined;
+    if (own?.widths === widthsOf(job)) return own;
+    // The kinds differ only in the edits of the findings, so a result whose findings cannot have any serves every format.
+    const other = own ?? (hasAllRules ? firstFound(kindsOfAllRules, find) : undefined);
+    return ignoresEdits || !other?.findings.some(mayHaveEdits) ? other : undefined;
   }
 
   return {

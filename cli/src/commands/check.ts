@@ -19,7 +19,7 @@ import { Failure } from '../failure';
 import type { CachingDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { writeFixed } from '../files/write-fixed';
-import { formats } from '../format/formats';
+import { type FormatName, formats } from '../format/formats';
 import { changedTargets, readMergeBaseSnapshot, unreadSubmoduleNotes } from '../git/files-at-commit';
 import { byPath } from '../lint/collect-results';
 import {
@@ -45,7 +45,7 @@ import type { ExitStatus, Host } from '../terminal/host';
 import { coloursFor, noColours, oneLine, printableLines, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
 
-export const check = defineCommand({ summary: 'lint Elixir files (default: the working directory)', help, flags, run });
+export const check = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const start = performance.now();
@@ -66,8 +66,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const cache = parsed.has('why') || options.fixing !== 'none' ? undefined : cacheOf(parsed, host);
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
-  const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));
-  const showsFixes = [options, ...options.outputs].some(({ format }) => format === 'sarif');
+  const writesAny = (...names: readonly FormatName[]) => [options, ...options.outputs].some(({ format }) => names.includes(format));
+  const suggesting = writesAny('pretty', 'json', 'jsonl');
+  const showsFixes = writesAny('sarif');
   const request = { ...run, asked, rules, suggesting, showsFixes, fixing: options.fixing, cwd: host.cwd, timings, threads };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` already specifies the file. Remove the other paths.');
@@ -103,7 +104,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
   const fixable = changed && { fixable: new Set(changed.map(({ file }) => file)) };
-  const linted = await lintTargets({ ...request, targets, progress: options.progress, ...fixable });
+  // The summary of `markdown` counts the fixes.
+  const ignoresEdits = !suggesting && !showsFixes && !writesAny('markdown');
+  const linted = await lintTargets({ ...request, targets, ignoresEdits, progress: options.progress, ...fixable });
   notes.push(...linted.notes);
   if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeStaleTempFiles(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);

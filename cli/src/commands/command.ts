@@ -3,7 +3,6 @@ import { type Flags, type ParsedArguments, parseArguments } from '../options/arg
 import type { ExitStatus, Host } from '../terminal/host';
 
 export interface Command {
-  readonly summary: string;
   /** The text that `--help` prints. */
   readonly help: string;
   readonly flags: Flags;
@@ -11,14 +10,13 @@ export interface Command {
   run(args: readonly string[], host: Host): Promise<ExitStatus>;
 }
 
-export interface CommandDefinition extends Pick<Command, 'summary' | 'help' | 'flags'> {
+export interface CommandDefinition extends Pick<Command, 'help' | 'flags'> {
   run(parsed: ParsedArguments, host: Host): Promise<ExitStatus>;
 }
 
 /** Wraps `run` with flag parsing and the handling of `--help`. */
-export function defineCommand({ summary, help, flags, run }: CommandDefinition): Command {
+export function defineCommand({ help, flags, run }: CommandDefinition): Command {
   return {
-    summary,
     help,
     flags,
     async run(args, host) {

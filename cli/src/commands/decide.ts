@@ -20,7 +20,6 @@ import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
-import { cacheOf } from '../cache/index';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -84,12 +83,11 @@ ${furtherQuestions.map(({ id, text, choices }) => `  ${`${id}: …`.padEnd(22)}#
 Exit status: 0 success; 2 error, or the code for --code does not fit the load.
 `;
 
-export const decide = defineCommand({ summary: 'choose between consistency and availability for a component', help, flags, run });
+export const decide = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const { chosenFormat, knowledgeBase, directory, root, named } = readFlags(parsed, host);
-  // The cache is only read: the wizard's findings are about a project that does not exist yet.
-  const workspace = workspaceAround(root, cacheOf(parsed, host));
+  const workspace = workspaceAround(root, parsed.has('no-cache') ? undefined : host);
   const project = await mixProjectAt(root, workspace);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);

@@ -1,7 +1,7 @@
 /** Runs the command that the first argument names, or reports a missing or unknown command. */
 import { didYouMean } from '../../../core/text/nearest';
 import { Failure } from '../failure';
-import { readBuildVersion } from '../output/tool-info';
+import { readBuildVersion } from '../process/build-version';
 import type { ExitStatus, Host } from '../terminal/host';
 import type { Command } from './command';
 import { commands, help } from './index';
@@ -22,7 +22,7 @@ export async function dispatch(args: readonly string[], host: Host): Promise<Exi
   const [name, ...rest] = args;
   if (name === undefined) throw new Failure(`missing command.\n\n${help.trimEnd()}`);
   if (name === '--help' || name === '-h' || name === 'help') {
-    host.stdout.write(rest[0] !== undefined && name === 'help' ? requireCommand(rest[0]).help : help);
+    host.stdout.write(rest[0] !== undefined && name === 'help' ? (await requireCommand(rest[0])).help : help);
     return 0;
   }
   if (name === '--version') {
@@ -30,12 +30,12 @@ export async function dispatch(args: readonly string[], host: Host): Promise<Exi
     return 0;
   }
   if (name.startsWith('-')) throw new Failure(`unknown flag \`${name}\` before a command.${didYouMean(name, ['--help', '--version'])}`);
-  return requireCommand(name).run(rest, host);
+  return (await requireCommand(name)).run(rest, host);
 }
 
-function requireCommand(name: string): Command {
+function requireCommand(name: string): Promise<Command> {
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command) return command;
+  if (command) return command.load();
   const usual = commandSynonyms.get(name);
   const meant = usual ? ` Did you mean \`${usual}\`?` : didYouMean(name, Object.keys(commands));
   throw new Failure(

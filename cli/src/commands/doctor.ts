@@ -60,7 +60,6 @@ Examples:
 `;
 
 export const doctor = defineCommand({
-  summary: 'diagnose a cluster that does not form, from the project, logs or the running nodes',
   help,
   flags: { ...ownFlags, ...commonFlags },
   run,

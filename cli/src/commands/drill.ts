@@ -83,7 +83,6 @@ Examples:
 
 export const drill = labCommand({
   name: 'drill',
-  summary: 'cut and kill a real cluster of the application, and show what breaks',
   help,
   flags: { ...ownFlags, ...sharedLabFlags },
   run,

@@ -23,7 +23,7 @@ Flags:
 ${describeFlags(helpFlag)}
 `;
 
-export const explain = defineCommand({ summary: 'explain a rule', help, flags: helpFlag, run });
+export const explain = defineCommand({ help, flags: helpFlag, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [id, extra] = parsed.positionals;

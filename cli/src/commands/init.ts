@@ -27,7 +27,6 @@ ${describeFlags(flags)}
 `;
 
 export const init = defineCommand({
-  summary: `create a ${configurationName} with comments; --assistant: instructions for assistants`,
   help,
   flags,
   run,

@@ -52,7 +52,7 @@ Symptoms:
 ${symptomRows()}
 `;
 
-export const learn = defineCommand({ summary: 'document a rule or a bug for your team', help, flags, run });
+export const learn = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (parsed.has('gotcha') === parsed.has('investigation')) throw new Failure('use either `--gotcha RULE` or `--investigation SYMPTOM`.');

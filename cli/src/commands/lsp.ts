@@ -23,7 +23,7 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const lsp = defineCommand({ summary: 'run the language server (--stdio)', help, flags, run });
+export const lsp = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;

@@ -22,7 +22,7 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const mcp = defineCommand({ summary: 'run the Model Context Protocol (MCP) server for coding assistants', help, flags, run });
+export const mcp = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = parsed.positionals;

@@ -58,7 +58,6 @@ Examples:
 
 export const race = labCommand({
   name: 'race',
-  summary: 'run the application on real nodes, and show races happening',
   help,
   flags: { ...ownFlags, ...sharedLabFlags },
   run,

@@ -49,7 +49,6 @@ Exit status: 0 the project was reviewed, whatever the result; 2 it could not be 
 `;
 
 export const review = defineCommand({
-  summary: 'review the cluster of a project: consistency, failure modes, split-brain risk',
   help,
   flags,
   run,

@@ -22,7 +22,7 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const rules = defineCommand({ summary: 'list the rules', help, flags, run });
+export const rules = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;

@@ -57,7 +57,7 @@ A scenario file, in YAML:
 Exit status: 0 the simulation ran, whatever the outcome; 2 error.
 `;
 
-export const simulate = defineCommand({ summary: 'simulate a partition in a small cluster', help, flags, run });
+export const simulate = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [way, kind, extra] = parsed.positionals;

@@ -35,7 +35,6 @@ Examples:
 
 export const verify = labCommand({
   name: 'verify',
-  summary: 'check that a change fixes what a race or a drill shows, and breaks nothing',
   help,
   flags: verifyFlags,
   run,

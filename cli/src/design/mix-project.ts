@@ -3,43 +3,65 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { once } from '../../../core/incremental/reads';
-import { rules } from '../../../core/rules/index';
+import type { ReleaseSetup } from '../../../core/libraries/release-setup';
 import { decodeLossy } from '../../../core/text/encoding';
-import { outlookAt, releaseSetupAt } from '../../../core/workspace/wizard';
 import type { Workspace } from '../../../core/workspace/workspace';
 import { withOutlook } from '../../../design/code/outlook';
 import { projectFacts } from '../../../design/code/project';
 import { withRequirements } from '../../../design/code/requirements/needs';
-import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
-import { disk, readRegularFile, withForwardSlashes } from '../../../host/disk';
-import type { Cache } from '../cache/index';
-import { openWorkspace } from '../lint/open-workspace';
+import type { CodeFile, GeneratedCode, MixProjectReader, ProjectFacts } from '../../../design/code/types';
+import { type CacheOwner, openCacheFiles, openWizardStorage } from '../../../host/cache-files';
+import { withForwardSlashes } from '../../../host/disk';
+import { createDiskMemo, type DiskMemo } from '../../../host/disk-memo';
+import { createCachingDisk } from '../files/disk-snapshot';
 
-/** A workspace that opens on first use. It reads each file once, so open another after writing. */
-export type LazyWorkspace = () => Promise<Workspace>;
-
-/** An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. */
-export function workspaceAround(root: string, cache?: Cache): LazyWorkspace {
-  const umbrella = path.resolve(root, '../..');
-  const folder = existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root;
-  return once(async () => (await openWorkspace(folder, [], { cache })).workspace);
+/** A workspace that opens, and loads the analysis, on first use. It reads each file once, so open another after writing. */
+export interface LazyWorkspace extends DiskMemo {
+  open(): Promise<Workspace>;
 }
 
-export function mixProjectAt(root: string, workspace = workspaceAround(root)): Promise<ProjectFacts> {
-  return projectFacts({
+/**
+ * An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. With an
+ * `owner`, the results are kept in the user's cache.
+ */
+export function workspaceAround(root: string, owner?: CacheOwner): LazyWorkspace {
+  const umbrella = path.resolve(root, '../..');
+  const folder = existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root;
+  const memo = createDiskMemo(owner && openWizardStorage(owner, JSON.stringify([folder, root])));
+  const open = once(async () => {
+    const [{ openCache }, { openWorkspace }] = await Promise.all([import('../cache/index'), import('../lint/open-workspace')]);
+    // The cache of `check` is only read: the wizard's findings are about a project that does not exist yet.
+    const cache = owner && openCache(openCacheFiles(owner), folder);
+    return (await openWorkspace(folder, [], { cache, disk: createCachingDisk(memo.disk) })).workspace;
+  });
+  return { ...memo, open };
+}
+
+/** The application and its deployment, as they would be with these files. */
+function setupAt(root: string, workspace: LazyWorkspace, files: readonly CodeFile[] = []): Promise<ReleaseSetup | undefined> {
+  const texts = files.map(({ path, text }) => ({ path, text }));
+  return workspace.remember(['setup', root, texts], async () => {
+    const { releaseSetupAt } = await import('../../../core/workspace/wizard');
+    return releaseSetupAt(await workspace.open(), withForwardSlashes(root), texts);
+  });
+}
+
+export async function mixProjectAt(root: string, workspace = workspaceAround(root)): Promise<ProjectFacts> {
+  const reader: MixProjectReader = {
     now: Date.now(),
-    setup: async () => releaseSetupAt(await workspace(), withForwardSlashes(root)),
+    setup: () => setupAt(root, workspace),
     async read(file) {
-      const bytes = readRegularFile(path.join(root, file));
+      const bytes = workspace.bytesOf(path.join(root, file));
       if ('kind' in bytes) return undefined;
       // Decode lossily: a file in another encoding still provides facts, and is never written back.
       return decodeLossy(bytes);
     },
     async list(folder) {
-      const entries = disk.list(path.join(root, folder));
+      const entries = workspace.disk.list(path.join(root, folder));
       return 'kind' in entries ? [] : entries.map(({ name }) => name);
     },
-  });
+  };
+  return { ...(await workspace.remember(['facts', root], () => projectFacts(reader))), now: reader.now };
 }
 
 const filesToWrite = ({ files }: GeneratedCode, root: string) =>
@@ -48,12 +70,15 @@ const filesToWrite = ({ files }: GeneratedCode, root: string) =>
 /** Judges the code's requirements on the project as it is once the code is written. */
 export async function judgedCode(code: GeneratedCode, root: string, workspace = workspaceAround(root)): Promise<GeneratedCode> {
   if (!code.needs || !existsSync(path.join(root, 'mix.exs'))) return code;
-  return withRequirements(code, await releaseSetupAt(await workspace(), withForwardSlashes(root), filesToWrite(code, root)));
+  // A migration does not change the deployment, and has another name each second.
+  const files = filesToWrite(code, root).filter((file) => !file.path.includes('/migrations/'));
+  return withRequirements(code, await setupAt(root, workspace, files));
 }
 
 /** Adds to the code's notes what `check` and doctor would say about it once it is written. */
 export async function checkedCode(code: GeneratedCode, root: string, workspace = workspaceAround(root)): Promise<GeneratedCode> {
   const files = filesToWrite(code, root);
   if (files.length === 0 || !existsSync(path.join(root, 'mix.exs'))) return code;
-  return withOutlook(code, await outlookAt(await workspace(), rules, withForwardSlashes(root), files));
+  const [{ rules }, { outlookAt }] = await Promise.all([import('../../../core/rules/index'), import('../../../core/workspace/wizard')]);
+  return withOutlook(code, await outlookAt(await workspace.open(), rules, withForwardSlashes(root), files));
 }

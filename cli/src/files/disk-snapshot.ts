@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../../../core/text/collections';
 import type { ReadResult } from '../../../core/workspace/files';
-import { type Disk, disk } from '../../../host/disk';
+import { type Disk, disk as localDisk } from '../../../host/disk';
 
 export interface CachingDisk extends Disk {
   /** Overrides a file's content in memory, for standard input or a fixed file. */
@@ -11,7 +11,7 @@ export interface CachingDisk extends Disk {
   release?(file: string): void;
 }
 
-export function createCachingDisk(): CachingDisk {
+export function createCachingDisk(disk: Disk = localDisk): CachingDisk {
   const listings = new Map<string, ReturnType<Disk['list']>>();
   const sources = new Map<string, ReadResult>();
   return {

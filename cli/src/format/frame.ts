@@ -1,5 +1,4 @@
 /** Renders source lines with carets under a range, for terminals. */
-import stringWidth from 'string-width';
 import { lineAt, type Range } from '../../../core/text/positions';
 import type { Document } from '../output/report';
 import { type Colours, printable } from '../terminal/text';
@@ -40,14 +39,21 @@ export function codeFrame({ text, starts }: Document, range: Range, { gutter, co
     const shown = shownLine(code, from);
     lines.push(numbered(line, shown.text));
     if (from === to && line !== first) continue;
-    const before = ' '.repeat(stringWidth(shown.of(0, from)));
-    lines.push(`${empty} ${before}${mark('^'.repeat(Math.max(1, stringWidth(shown.of(from, to)))))}`);
+    const before = ' '.repeat(widthOf(shown.of(0, from)));
+    lines.push(`${empty} ${before}${mark('^'.repeat(Math.max(1, widthOf(shown.of(from, to)))))}`);
   }
   if (lastShown < last) return [...lines, `${' '.repeat(gutter)} ${colours.dim(':')}`];
   for (let line = last + 1; line <= last + context && (starts[line] ?? text.length) < text.length; line++) {
     lines.push(numbered(line, shownLine(lineText(text, starts, line)).text));
   }
   return context > 0 ? [...lines, empty] : lines;
+}
+
+/** The columns that a text takes in a terminal. `string-width` is slow to load, and most code is ASCII. */
+function widthOf(text: string): number {
+  if (/^[ -~]*$/.test(text)) return text.length;
+  const { default: stringWidth }: typeof import('string-width') = require('string-width');
+  return stringWidth(text);
 }
 
 function lineText(text: string, starts: readonly number[], line: number): string {

@@ -12,7 +12,7 @@ export const projectFlags: Flags = {
   'no-progress': { help: 'do not show progress' },
 };
 
-/** The flags of the commands that share the cache of `check`. */
+/** The flags of the commands that use the cache. */
 export const cacheFlags: Flags = { 'no-cache': { help: 'neither read nor write the cache' } };
 
 /** Returns the reporting flags of a command. `format` and `failOn` are the defaults to show in the help. */

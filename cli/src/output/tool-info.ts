@@ -1,5 +1,5 @@
 /** Reads Netsplit's own version and homepage, and locates the documentation shipped with it. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { pagePathOf, type ToolInfo } from './report';
@@ -11,12 +11,4 @@ export function readToolInfo(bundles: string): ToolInfo {
   );
   const pageOf: ToolInfo['pageOf'] = (rule) => pathToFileURL(path.join(bundles, '..', pagePathOf(rule))).href;
   return { version, ...(homepage !== undefined && { homepage }), pageOf };
-}
-
-/** The version with the build's commit, if it is known, as SemVer build metadata: `1.2.3+0123abcd`. */
-export function readBuildVersion(bundles: string): string {
-  const { version } = readToolInfo(bundles);
-  const file = path.join(bundles, 'commit.txt');
-  const commit = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
-  return commit ? `${version}+${commit}` : version;
 }

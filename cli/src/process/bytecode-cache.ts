@@ -15,20 +15,19 @@ export interface BytecodeEntry {
   isWritable(): boolean;
   /** Replaces the entry atomically, so that parallel starts never read a part of it, and removes the oldest entries. */
   write(bytecode: Buffer): void;
-  remove(): void;
 }
 
-/** An installation has one entry of about 12 MB, and a user's projects may pin several versions. */
-const maxEntries = 8;
+/** An installation has an entry of up to 6 MB for each command, and a user's projects may pin several versions. */
+const maxEntries = 24;
 
 const checksumLength = 8;
 
-/** The entry for this source and this V8, or undefined if the user has no home directory. */
-export function openBytecodeEntry(source: Buffer): BytecodeEntry | undefined {
+/** The entry for this source, command and V8, or undefined if the user has no home directory. */
+export function openBytecodeEntry(source: Buffer, command: string): BytecodeEntry | undefined {
   const folder = tryOrUndefined(bytecodeFolder);
   if (folder === undefined) return undefined;
   // The key hashes the source, because V8 checks only its length. The tag covers V8's version and flags, and the CPU's features.
-  const runtime = `${process.version} ${process.platform} ${process.arch} ${cachedDataVersionTag()}`;
+  const runtime = `${process.version} ${process.platform} ${process.arch} ${cachedDataVersionTag()} ${command}`;
   const file = path.join(folder, `${createHash('sha1').update(runtime).update(source).digest('hex')}.bytecode`);
   return {
     read: () => tryOrUndefined(() => readEntry(file)),
@@ -42,7 +41,6 @@ export function openBytecodeEntry(source: Buffer): BytecodeEntry | undefined {
       tryOrUndefined(() => rmSync(temporary, { force: true }));
       tryOrUndefined(() => removeOldEntries(folder));
     },
-    remove: () => tryOrUndefined(() => rmSync(file)),
   };
 }
 

@@ -11,13 +11,13 @@ import { acceptsArityOf } from './references';
 /** Whether the project may call `def` other than by `references`: through a computed module, by its name as a value, or in a macro. */
 export function mayHaveHiddenCallers(code: Code, def: FunctionDef, references: readonly Expr[]): boolean {
   if (code.functionsNamed(`${def.module.name}.${def.name}`).find(({ arity }) => arity === def.arity)?.isPrivate) return false;
-  const naming = factsOf(code, code.filesWith([def.name]));
-  if (naming.some((file) => file.exprs.some((e) => !references.includes(e) && mayReferTo(file, e, def)))) return true;
+  const naming = code.filesWith([def.name]);
+  if (someFile(code, naming, (file) => file.exprs.some((e) => !references.includes(e) && mayReferTo(file, e, def)))) return true;
 
   // The name, or the module, may also reach an `apply` through variables.
-  const isNameLoose = naming.some((file) => file.exprs.some((e) => isLooseName(file, e, def)));
-  const applying = factsOf(code, [...code.filesNaming(def.module.name), ...(isNameLoose ? code.filesWith(['apply']) : [])]);
-  return [...new Set([...naming, ...applying])].some((file) =>
+  const isNameLoose = someFile(code, naming, (file) => file.exprs.some((e) => isLooseName(file, e, def)));
+  const applying = [...code.filesNaming(def.module.name), ...(isNameLoose ? code.filesWith(['apply']) : [])];
+  return someFile(code, [...new Set([...naming, ...applying])], (file) =>
     file.exprs.filter(isApplier).some(({ args }) =>
       args.slice(0, -2).some((_, at) => {
         const [module, name] = args.slice(at).map((arg) => definitionOf(file, arg));
@@ -28,8 +28,13 @@ export function mayHaveHiddenCallers(code: Code, def: FunctionDef, references: r
   );
 }
 
-const factsOf = (code: Code, files: readonly { readonly path: string }[]): readonly FileFacts[] =>
-  files.flatMap(({ path }) => code.factsAt(path) ?? []);
+/** Parses the files only until one passes the test. A common name is in hundreds of them. */
+function someFile(code: Code, files: readonly { readonly path: string }[], test: (file: FileFacts) => boolean): boolean {
+  return files.some(({ path }) => {
+    const file = code.factsAt(path);
+    return file !== undefined && test(file);
+  });
+}
 
 function mayReferTo(file: FileFacts, e: Expr, def: FunctionDef): boolean {
   countSteps();
