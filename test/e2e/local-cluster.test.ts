@@ -363,10 +363,10 @@ step('in a shell without integration, the nodes start after the answer to a ques
   // Powerlevel10k turns the integration off like this.
   const restore = change('../home/.bashrc', /^/, 'unset VSCODE_SHELL_INTEGRATION\n');
   await start();
-  const answer = workbench.messages().getByText('It Shows Its Prompt');
+  const answer = workbench.messages().getByRole('button', { name: 'It Shows Its Prompt' });
   await answer.waitFor();
-  // VS Code hides no notification that shows progress.
-  await workbench.messages().filter({ hasText: 'It Shows Its Prompt' }).locator('.monaco-progress-container.active').waitFor();
+  // VS Code hides no error that has a button.
+  await workbench.messages().filter({ hasText: 'It Shows Its Prompt' }).locator('.codicon-error').waitFor();
   await workbench.picture('local cluster question');
   await answer.click();
   await status('connected').waitFor();

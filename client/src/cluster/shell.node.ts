@@ -5,7 +5,6 @@ import { CancellationError, type CancellationToken, env, type Terminal, Uri, win
 import type { Variables } from '../../../core/lab/variables';
 import { knownShell } from './default-shell';
 import { openPipe } from './pipe.node';
-import { askUntil } from './question';
 import { closing, firstOf } from './terminals';
 
 /** The only text that is typed. It means the same in each of `shells`, and the space keeps it out of most histories. */
@@ -90,15 +89,17 @@ async function typeCommand(
   token: CancellationToken,
 ): Promise<string | undefined> {
   /** Keeps waiting while it asks, because a Nix shell can take minutes to build. */
-  async function waitOrAsk(result: Promise<string>, ms: number, problem: string): Promise<string | undefined> {
+  async function waitOrAsk(result: Promise<string>, ms: number, problem: string, ...answers: string[]): Promise<string | undefined> {
     const outcome = firstOf<string | undefined>(token, result, closed);
     if (await Promise.race([outcome.then(() => true), delay(ms, false)])) return outcome;
     terminal.show();
-    return askUntil(outcome, `${problem} You can also [${withoutShell}]. ${consequence}`);
+    // An error stays in sight, whereas VS Code hides a warning after 12 seconds. Closing it does not end the wait.
+    const choice = window.showErrorMessage(`${problem} You can also start without your shell. ${consequence}`, ...answers, withoutShell);
+    return Promise.race([outcome, choice.then((answer) => answer ?? outcome)]);
   }
 
-  const waiting = `Netsplit waits for your shell’s prompt, to read its variables. If its terminal asks a question, answer it there. When the prompt is there, choose [${atPrompt}].`;
-  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting);
+  const waiting = `Netsplit needs your shell’s prompt, to read its variables. If its terminal asks a question, answer it there. When the prompt is there, choose “${atPrompt}”.`;
+  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting, atPrompt);
   if (outcome === atPrompt) {
     terminal.sendText(typed);
     outcome = await waitOrAsk(report, slowShellMs, 'Your shell has not run the command yet. See its terminal.');
