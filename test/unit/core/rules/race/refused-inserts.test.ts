@@ -44,6 +44,15 @@ test('a constraint counts at any depth, and in any branch', () => {
     for (const functions of [find(insert()), inHelper]) assert.equal(verdictOf(schema, functions), 'quiet', schema + functions);
 });
 
+test('a helper inserts the changeset of this caller, not that of another', () => {
+  const schema = `${changeset('validate_required([:name])')}def strict(name), do: unique_constraint(changeset(%Shop.Town{}, name), :name)`;
+  const helpers = (other: string) =>
+    `def save(c) do\nLogger.info("new")\nRepo.insert(Ecto.Changeset.change(%Town{name: "log"}))\nRepo.insert(c)\nend\ndef other(name), do: save(${other})`;
+  const [plain, strict] = ['Town.changeset(%Town{}, name)', 'Town.strict(name)'];
+  assert.equal(verdictOf(schema, find(`save(${plain})`) + helpers(strict)), 'raises');
+  assert.equal(verdictOf(schema, find(`save(${strict})`) + helpers(plain)), 'quiet');
+});
+
 test('no raise is claimed if unknown code may add the constraint', () => {
   for (const step of ['Slugs.validate()', 'validate_slug()', 'then(Shop.hook())', 'prepare_changes(&Slugs.add/1)'])
     for (const schema of [changeset(step), nested(2, step), changeset(`${step} |> validate_required([:name])`)])
