@@ -38,7 +38,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
   if (scope.hasVariable(firstWord(typed))) return undefined;
-  matching.sort((a, b) => rankOf(a, snippets, typed, scope) - rankOf(b, snippets, typed, scope));
+  matching.sort((a, b) => rankOf(a, typed, scope) - rankOf(b, typed, scope));
   if (typed.includes('-')) return { typed, snippets: matching };
 
   const withoutHyphen = matching.filter(({ prefix }) =>
@@ -50,19 +50,13 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
 
 /**
  * Sort key, lowest first: an exact match, snippets that suit the scope (`defmodule` at file level, the others elsewhere), the rest, and
- * then long ones and duplicates. The usual snippet leads its group.
+ * then long ones. The usual snippet leads its group.
  */
-function rankOf(snippet: Snippet, snippets: readonly Snippet[], typed: string, { kind }: Scope): number {
-  const { prefix, body } = snippet;
+function rankOf({ prefix, body }: Snippet, typed: string, { kind }: Scope): number {
   if (prefix === typed) return 0;
-  if (body.length > maxUsualLines || isDuplicate(snippet, snippets)) return 5;
+  if (body.length > maxUsualLines) return 5;
   const group = body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 3;
   return usualPrefixes.includes(prefix) ? group : group + 1;
-}
-
-/** Of several snippets with one body, all but the last by prefix are duplicates. */
-function isDuplicate({ prefix, body }: Snippet, snippets: readonly Snippet[]): boolean {
-  return snippets.some((one) => one.prefix > prefix && one.body.length === body.length && one.body.every((line, at) => line === body[at]));
 }
 
 function firstWord(prefix: string): string {

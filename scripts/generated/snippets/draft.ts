@@ -10,6 +10,8 @@ export interface Draft {
   readonly needs: readonly string[];
   /** Elixir with named tab stops: see `snippetBodyOf`. Configuration starts with `import Config`, which is not inserted. */
   readonly code: string;
+  /** The file of design/code that the code comes from. */
+  readonly template?: string;
   readonly setup?: SnippetSetup;
   /** Set for code that belongs only in migrations or in tests. */
   readonly folder?: 'migrations' | 'test';

@@ -13,9 +13,11 @@ import { templateDrafts } from './templates';
 /** Keyed by title, which VS Code shows beside the prefix. */
 export type Snippets = Readonly<Record<string, Snippet>>;
 
-/** All snippets, sorted by prefix. A file in snippets/source replaces the template with the same prefix. */
+/** All snippets, sorted by prefix. A file in snippets/source replaces the snippet of its `template`, or one with the same prefix. */
 export function readSnippets(root: string): Snippets {
-  const drafts = new Map([...templateDrafts(root), ...sourceDrafts(root)].map((draft) => [draft.prefix, draft]));
+  const sources = sourceDrafts(root);
+  const templates = templateDrafts(root).filter(({ template }) => !sources.some((source) => source.template === template));
+  const drafts = new Map([...templates, ...sources].map((draft) => [draft.prefix, draft]));
   const snippets: Record<string, Snippet> = {};
   for (const draft of [...drafts.values()].sort((a, b) => (a.prefix < b.prefix ? -1 : 1))) {
     if (draft.title in snippets) throw new Error(`Two snippets have the title "${draft.title}".`);

@@ -44,6 +44,7 @@ export function templateDrafts(root: string): readonly Draft[] {
       // A helper that several options share calls none of their packages.
       needs: (path.dirname(file) in recipes ? recipe?.needs : undefined) ?? (path.dirname(file) === 'libcluster' ? ['libcluster'] : []),
       code: templateCode(root, file),
+      template: file,
       setup: templateSetup(root, file),
       ...(file.endsWith('.exs') && !text.startsWith('import Config') && { folder: isMigration ? 'migrations' : 'test' }),
     };

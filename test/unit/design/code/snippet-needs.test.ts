@@ -97,7 +97,7 @@ test('ra-cluster asks for a topology for production where the cart has one only 
 
 test('only a snippet for connected nodes leads to a local cluster', async () => {
   const needsMesh = async (prefix: string, path = raft) => (await needsOf(await withSnippet(fresh, prefix, path), path)).needsMesh === true;
-  for (const prefix of ['ra-cluster', 'crdt-map', 'mnesia-heal']) assert.ok(await needsMesh(prefix), prefix);
+  for (const prefix of ['ra-cluster', 'crdt-map', 'mnesia-partition']) assert.ok(await needsMesh(prefix), prefix);
   assert.ok(await needsMesh('libcluster-gossip', runtime));
   assert.equal(await needsMesh('oban-worker'), false);
 });
