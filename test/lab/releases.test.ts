@@ -1,4 +1,4 @@
-/** The race files and drill files of each release still run, and their reports keep their fields. */
+/** The race files and drill files of each release still run. */
 import test from 'node:test';
 import { check, contractOf, releases } from '../releases/contract';
 import { cacheHome } from '../support/lab';

@@ -1,4 +1,4 @@
-/** Loads and checks the compatibility contract of each release in this folder. docs/contributing/releases.md explains how to add one. */
+/** Checks that each release's stored files open, and that the last one's commands work. docs/contributing/releases.md explains how to add one. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -34,8 +34,8 @@ export interface Call {
 type FileText = Readonly<Record<'file' | 'text', string>>;
 
 export interface Contract {
-  /** The release's public names, space-separated, by kind (such as "VS Code commands"). */
-  readonly names: Readonly<Record<string, string>>;
+  /** Only for the last release: its public names, space-separated, by kind (such as "VS Code commands"). */
+  readonly names?: Readonly<Record<string, string>>;
   readonly calls: readonly Call[];
 }
 

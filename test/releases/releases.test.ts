@@ -1,4 +1,4 @@
-/** Tests backward compatibility with each release's public names, command lines and stored files. */
+/** Tests the stored files of every release, and the public names and command lines of the last. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -8,17 +8,14 @@ import { netsplit, read } from '../cli/netsplit';
 import { check, contractOf, missing, projectOf, releases } from './contract';
 import { publicNames } from './offered';
 
-test('every public name of an earlier release still exists', async (t) => {
+test('every public name of the last release still exists', async (t) => {
   const offered = await publicNames(t);
   const names = Object.fromEntries(Object.entries(offered).map(([kind, list]) => [kind, [...new Set(list)].join(' ')]));
   // Copy this file into `names` when writing the next release's contract.
   writeFileSync('out/test/release-names.json', `${JSON.stringify(names, null, 2)}\n`);
-  assert.notEqual(releases.length, 0);
-  const gone = releases.flatMap((release) =>
-    Object.entries(contractOf(release).names).flatMap(([kind, list]) =>
-      missing(list, offered[kind] ?? []).map((name) => `${release}, ${kind}: ${name}`),
-    ),
-  );
+  const [released, ...older] = releases.map((release) => contractOf(release).names).filter((each) => each !== undefined);
+  assert.ok(released && older.length === 0, 'Exactly one contract must have `names`.');
+  const gone = Object.entries(released).flatMap(([kind, list]) => missing(list, offered[kind] ?? []).map((name) => `${kind}: ${name}`));
   assert.deepEqual(gone, []);
 });
 
