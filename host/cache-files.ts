@@ -1,5 +1,5 @@
 /** Stores one cache file per project in the user's cache folder. A file that is corrupt, or from another build, counts as missing. */
-import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
 import { tryOrUndefined } from '../core/text/attempt';
@@ -21,9 +21,6 @@ export interface CacheFiles<Stored = StoredCache> {
 }
 
 const maxCacheFileBytes = 256 * 1024 * 1024;
-
-/** Cache folders of earlier versions, which are deleted. */
-const legacyFolders = ['runs', 'summaries'];
 
 export interface CacheOwner {
   readonly env: Environment;
@@ -56,8 +53,7 @@ export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = ''
         if (bytes.length > digestLength + maxCacheFileBytes) return;
         bytes.write(checksumOf(key, bytes.subarray(digestLength)), 'latin1');
         const named = path.join(userCacheFolder(env), 'check');
-        if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)
-          for (const former of legacyFolders) rmSync(path.join(userCacheFolder(env), former), { recursive: true, force: true });
+        mkdirSync(named, { recursive: true, mode: 0o700 });
         const folder = realpathSync(named);
         writeFile(path.join(folder, nameOf(key)), bytes, 'anything', folder, 0o600);
         written = folder;

@@ -28,21 +28,20 @@ export interface LintedFile {
   readonly gate: GateContext;
 }
 
+export interface LintInputs extends Pick<LintOptions, 'expandFor'> {
+  /** Without it, rules cannot conclude that something is missing from the project. */
+  readonly project?: ProjectFacts | undefined;
+  /** The rules to run, if `Linter.candidates` has been asked already. */
+  readonly candidates?: readonly Rule[] | undefined;
+  /** The project at the commit of `--changed-since`. */
+  readonly previous?: ProjectFacts | undefined;
+}
+
 export interface Linter {
   /** Returns the enabled rules that may report on the text. If there are none, it need not be linted. */
   candidates(settings: FileSettings, text: string, project?: ProjectFacts, expandFor?: LintOptions['expandFor']): readonly Rule[];
-  /**
-   * Lints a text as the file's content, whether current or after a fix. Without a project, rules cannot conclude that something is missing
-   * from it.
-   */
-  lint(
-    settings: FileSettings,
-    text: string,
-    project: ProjectFacts | undefined,
-    applicable?: readonly Rule[],
-    previous?: ProjectFacts,
-    expandFor?: LintOptions['expandFor'],
-  ): LintedFile;
+  /** Lints a text as the file's content, whether current or after a fix. */
+  lint(settings: FileSettings, text: string, inputs?: LintInputs): LintedFile;
   /** Whether a text cannot be parsed in full. */
   isBroken(settings: FileSettings, text: string): boolean;
   /**
@@ -100,7 +99,7 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
       if (settings.subject !== 'elixir') return settings.subject && manifestProblemOf(settings.path, text);
       return quickly && !looksBroken(codeOf(settings.path, text)) ? undefined : elixirProblemOf(factsOf(settings, text));
     },
-    lint(settings, text, found, given, previous, expandFor) {
+    lint(settings, text, { project: found, candidates: given, previous, expandFor } = {}) {
       const applicable = given ?? candidates(settings, text, found, expandFor);
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const project = found && readProjectAsConfigured(found, cluster);

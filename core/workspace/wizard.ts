@@ -7,7 +7,7 @@ import type { Rule } from '../lint/rule';
 import { applicationAt } from '../project/application';
 import { clusterEvidenceOf, withClusterSetting } from '../project/evidence';
 import { formationOf, projectDiscoverySites } from '../project/formation/formation';
-import type { Contradiction, Formation } from '../project/formation/model';
+import type { Contradiction } from '../project/formation/model';
 import { releaseSetupOf } from '../project/formation/release-setup';
 import { isManifest } from '../project/manifests';
 import { resolvePath } from '../project/platforms/workload';
@@ -52,19 +52,6 @@ export async function releaseSetupAt(workspace: Workspace, folder: string, files
   return { ...releaseSetupOf(supposed, relative), application: applicationAt(supposed, inner), nodeCount: nodeCountOf(supposed, relative) };
 }
 
-/** Returns the doubts that a cluster forms: doctor's contradictions or, without any, what `whatIsMissing` says that the files leave open. */
-export async function doubtsAt(
-  workspace: Workspace,
-  folder: string,
-  whatIsMissing: (formation: Formation) => { readonly missing: readonly string[] } | undefined,
-): Promise<readonly string[]> {
-  const opened = await open(workspace, folder);
-  if (!opened) return [];
-  const formation = formationOf(opened.project);
-  if (formation.contradictions.length > 0) return formation.contradictions.map(opened.describe);
-  return whatIsMissing(formation)?.missing.map((gap) => `Doctor cannot tell. ${gap}`) ?? [];
-}
-
 /** The files that say how the nodes connect: the deployment, the configuration, and the code that sets up discovery. */
 function connectionFilesOf(project: ProjectFacts, paths: readonly string[]): readonly string[] {
   const discovering = new Set(projectDiscoverySites(project).map(({ path }) => path));
@@ -95,7 +82,7 @@ export async function outlookAt(
       const text = state.textOf(path);
       if (text === undefined || !subject || isExcluded) return [];
       // The linter would judge a changed manifest with the saved project.
-      const { result, gate } = linter.lint(settings, text, state, subject === 'manifest' ? [] : undefined);
+      const { result, gate } = linter.lint(settings, text, { project: state, candidates: subject === 'manifest' ? [] : undefined });
       const { findings } = subject === 'manifest' ? lintManifest({ path, text }, ofManifests(), gate.options) : result;
       return findings.filter(({ severity }) => severity === 'error' || severity === 'warning');
     };

@@ -99,12 +99,7 @@ function lintCached(
 ): LintedFile {
   const file = { path: frozen ? settings.path : settings.file, text };
   const lintWith = (ids: readonly string[]): LintedFile =>
-    linter.lint(
-      settings,
-      text,
-      frozen?.facts,
-      ids.flatMap((id) => byId.get(id) ?? []),
-    );
+    linter.lint(settings, text, { project: frozen?.facts, candidates: ids.flatMap((id) => byId.get(id) ?? []) });
   const candidates = cache.remember({ ...file, kind: 'candidates', key: settings.identity() }, () =>
     linter.candidates(settings, text, frozen?.facts).map(({ id }) => id),
   );

@@ -56,9 +56,8 @@ import {
   tabsChanged,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
-import { doubtsAt, outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
+import { outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { whatIsMissing } from '../../doctor/cannot-tell';
 import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
 import { createDiagnosticsService } from './diagnostics/open-documents';
@@ -308,8 +307,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest(releaseSetupRequest, async ({ uri, files: changed }: ReleaseSetupParams) => {
     const folder = normalizedPathOf(URI.parse(uri));
-    const setup = await releaseSetupAt(workspace, folder, changed);
-    return setup ? { ...setup, doubts: await doubtsAt(workspace, folder, whatIsMissing) } : null;
+    return (await releaseSetupAt(workspace, folder, changed)) ?? null;
   });
   connection.onRequest(
     outlookRequest,

@@ -1,7 +1,7 @@
 /** Tests the request by which the editor gets the project facts that Doctor needs. */
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { hasDiscovery } from '../../client/src/cluster/discovery';
@@ -79,45 +79,4 @@ test('the wizard gets the deployment of a folder, and the findings that a change
   const files = [{ path: 'lib/shop.ex', text: 'defmodule Shop do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n' }];
   const { findings } = (await connection.sendRequest(outlookRequest, { uri, files })) as ChangeOutlook;
   assert.match(findings.join(), /lib\/shop.ex:2.*remote-process-alive/);
-});
-
-test('the deployment keeps the fields that 0.3.0 returned', async (t) => {
-  const folder = temporaryFolder(t);
-  mkdirSync(path.join(folder, 'rel'));
-  mkdirSync(path.join(folder, 'k8s'));
-  writeFileSync(path.join(folder, 'mix.exs'), 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n');
-  writeFileSync(path.join(folder, 'rel/env.sh.eex'), 'export RELEASE_DISTRIBUTION=name\nexport RELEASE_NODE=shop@a.example\n');
-  writeFileSync(
-    path.join(folder, 'k8s/shop.yaml'),
-    `apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: shop}
-spec:
-  volumeClaimTemplates: [{metadata: {name: data}}]
-  template:
-    spec:
-      containers:
-        - name: shop
-          image: shop
-          volumeMounts: [{name: data, mountPath: /data}]
-          env:
-            - {name: RELEASE_NODE, value: shop@b.example}
-            - {name: RELEASE_COOKIE, value: sesame}
-            - {name: CLUSTER_NODES, value: "shop@a.example,shop@b.example"}
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-spec: {scaleTargetRef: {name: shop}, maxReplicas: 9}
-`,
-  );
-  const uri = uriOf(folder);
-  const { connection } = await startEditor(t, inMemory, { folders: [uri] });
-  type Fields = Record<string, unknown>;
-  type Node = { name: Fields; cookie: Fields; listedCount: number; container: Fields & { pod: Fields } };
-  const { nodes, doubts } = (await connection.sendRequest(releaseSetupRequest, { uri })) as { nodes: [Node]; doubts: string[] };
-  const [{ name, cookie, listedCount, container }] = nodes;
-  assert.deepEqual([name.lines, name.hostText, name.literal, cookie.isSure, listedCount], [[2], 'a.example', 'shop@a.example', true, 2]);
-  assert.deepEqual([container.nodeName, container.volume, container.autoscaler], ['shop@b.example', '/data', 'k8s/shop.yaml']);
-  assert.deepEqual(container.pod.keys, ['name', 'image', 'volumeMounts', 'env']);
-  assert.match(doubts.join(), /rel\/env.sh.eex:2|Doctor cannot tell/);
 });

@@ -43,7 +43,7 @@ export function createFileLinter(linter: Linter): FileLinter {
     problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
     needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
     lint({ settings, text, project, candidates, previous, formatting, fixFormatting }) {
-      const found = linter.lint(settings, text, project, candidates, previous);
+      const found = linter.lint(settings, text, { project, candidates, previous });
       const linted = fixFormatting ? withCheckedFixes(found, fixFormatting) : found;
       return { ...linted, result: withPreparedSuggestions(linted, formatting) };
     },

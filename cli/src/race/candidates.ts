@@ -84,7 +84,7 @@ export async function openEditedProject(
   const textOf = (path: string) => texts.get(path) ?? saved.textOf(path);
   const lint = async (file: string) => {
     const settings = await workspace.settingsOf(placeIn(folder, file));
-    const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
+    const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', { project });
     const context = { ...(await suggestionFormattingAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
     return { linted, context };
   };

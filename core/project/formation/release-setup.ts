@@ -25,7 +25,6 @@ import { formationOf, nodesOf, projectDiscoverySites } from './formation';
 import { imageContentsOf } from './image-contents';
 import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
-import { withLegacyFields } from './legacy-setup';
 import type { HostKind } from './model';
 import { isDiscoveryRequested } from './names';
 import { sharedPortOf } from './network';
@@ -304,7 +303,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     evaluated.includes(path) ? [] : (text.replace(/^[ \t]*#.*/gm, '').match(/\b(?:CLUSTER_\w+|POD_NAMESPACE|[A-Z_]+_DIR)\b/g) ?? []),
   );
   return {
-    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map((node) => withLegacyFields(releaseNodeOf(node), node)),
+    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
     imagePaths: files.flatMap(({ kind, path }) => (kind === 'image' ? relative(path) : [])),
     mentioned: [...new Set(mentioned)],

@@ -122,9 +122,9 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
     const lint: LintText = (text, expandFor) => {
       if (isTooLarge(text, path)) {
         once(`${spelled} is larger than ${manifestKindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
-        return linter.lint(settings, '', undefined);
+        return linter.lint(settings, '');
       }
-      const linted = pass?.lint(settings, text) ?? linter.lint(settings, text, project, undefined, undefined, expandFor);
+      const linted = pass?.lint(settings, text) ?? linter.lint(settings, text, { project, expandFor });
       for (const { rule, error } of linted.result.failures) {
         const detail = error instanceof Error ? (error.stack ?? error.message) : error;
         once(
@@ -134,7 +134,7 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
       }
       return linted;
     };
-    return { settings, project, lint, factsOf: (text) => linter.lint(settings, text, undefined, []).facts() };
+    return { settings, project, lint, factsOf: (text) => linter.lint(settings, text, { candidates: [] }).facts() };
   };
 
   const problemOf: LintService['problemOf'] = (settings, text, pass, quickly) => {
