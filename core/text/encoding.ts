@@ -29,7 +29,7 @@ export const decodeText = (bytes: Uint8Array): DecodeResult => decodeWith(decode
  */
 export function decodeFile(path: string, bytes: Uint8Array): DecodeResult {
   if (/\.(?:json|race\.exs|drill\.exs)$/i.test(path)) return decodeText(bytes);
-  if (!/(?:\.exs?|\.livemd|\bmix\.lock)$/i.test(path)) return decodeWith(decoderFor(bytes), bytes);
+  if (!/\.(?:exs?|livemd)$/i.test(path)) return decodeWith(decoderFor(bytes), bytes);
   return isUtf16(getBOMEncoding(bytes)) ? { reason: 'not UTF-8, which Elixir requires' } : decodeText(bytes);
 }
 

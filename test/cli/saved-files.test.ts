@@ -10,7 +10,7 @@ const encodings: Record<string, (text: string) => Buffer> = {
   'UTF-16 LE': (text) => Buffer.from(windows(text), 'utf16le'),
   'UTF-16 BE': (text) => Buffer.from(windows(text), 'utf16le').swap16(),
 };
-const isElixir = (file: string) => /\.(?:exs?|lock)$/.test(file);
+const isElixir = (file: string) => /\.exs?$/.test(file);
 const flags = '-kernel prevent_overlapping_partitions false';
 
 for (const [name, encode] of Object.entries(encodings)) {
@@ -78,9 +78,9 @@ test('syntax errors in manifests and mix.lock are reported with their position',
     assert.ok(stderr.includes(`${place}: not fully checked: syntax error: `), `${place} in ${stderr}`);
 });
 
-test('a mix.lock that is not UTF-8 is reported', async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, 'mix.lock': Buffer.from('# café\n%{}\n', 'latin1') });
-  assert.match((await netsplit(['check'], { cwd })).stderr, /mix\.lock: not read: not UTF-8 \(invalid byte on line 1\)/);
+test('a mix.lock that cannot be decoded is reported', async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix, 'mix.lock': Buffer.from('%{}\n', 'utf16le') });
+  assert.match((await netsplit(['check'], { cwd })).stderr, /mix\.lock: not read: .*UTF-16 without a byte order mark/);
 });
 
 test('release-with-short-names respects RELEASE_DISTRIBUTION from scripts and deployment manifests', async (t) => {

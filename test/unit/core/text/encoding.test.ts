@@ -27,7 +27,7 @@ test('other encodings and binary data are refused with a reason', () => {
 });
 
 test('Elixir source must be UTF-8', () => {
-  for (const path of ['lib/a.ex', 'mix.exs', 'mix.lock', 'a.livemd']) {
+  for (const path of ['lib/a.ex', 'mix.exs', 'a.livemd']) {
     assert.deepEqual(decodeFile(path, Buffer.from(marked)), { text, bom: 'utf-8' });
     assert.deepEqual(decodeFile(path, utf16), { reason: 'not UTF-8, which Elixir requires' });
     assert.deepEqual(decodeFile(path, latin1), invalid);
@@ -42,6 +42,6 @@ test("Netsplit's own files may be UTF-16, but must be valid", () => {
 });
 
 test('other files are read despite invalid bytes', () => {
-  for (const path of ['Dockerfile', '.gitignore', 'rel/vm.args.eex'])
+  for (const path of ['Dockerfile', '.gitignore', 'mix.lock', 'rel/vm.args.eex'])
     assert.deepEqual(decodeFile(path, latin1), { text: 'a\nb\n# caf\uFFFD\nc\n' });
 });
