@@ -160,10 +160,7 @@ step('the last step opens the simulator, and no button of the walkthrough is lef
   await press('Simulate a partition');
   await visibleWebview().getByRole('heading', { level: 1 }).waitFor();
   await closeTab(/simulat/i);
-  assert.deepEqual(
-    [...pressed],
-    steps.flatMap(({ description }) => description.match(/(?<=\[)[^\]]+(?=\]\()/g) ?? []),
-  );
+  assert.deepEqual(pressed, new Set(steps.flatMap(({ description }) => description.match(/(?<=\[)[^\]]+(?=\]\()/g) ?? [])));
   await closeTab(/Welcome|Walkthrough/);
 });
 
