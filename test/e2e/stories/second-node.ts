@@ -43,7 +43,9 @@ step('Apply the fix previews the edit of both files, with its cautions', async (
   await workbench.previewTab.waitFor();
   for (const text of ['application.ex', 'one of two copies is killed']) await workbench.preview.getByText(text).first().waitFor();
   await workbench.picture('second-node-preview');
+  await workbench.preview.getByRole('link', { name: 'Design this…' }).waitFor();
   await workbench.endPreview('Apply');
+  await workbench.untilNotified('Nothing connects the nodes yet');
 });
 
 step('Verify my fix saves the edit, and says Fixed', async () => {
