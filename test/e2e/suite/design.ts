@@ -74,7 +74,7 @@ suite('Learnings', () => {
     await workspace.getConfiguration('files').update('readonlyInclude', undefined, ConfigurationTarget.Workspace);
     await workspace.getConfiguration('netsplit').update('learnings.path', undefined, ConfigurationTarget.Workspace);
     await closeAll();
-    for (const name of [file, learningsFile, 'docs/learned.md']) if (await fileExists(name)) await remove(name);
+    for (const name of [file, learningsFile, 'docs/learned.md', 'windows.md']) if (await fileExists(name)) await remove(name);
   });
 
   test('netsplit.learn records a finding with its wrong and corrected code', async () => {
@@ -128,6 +128,13 @@ suite('Learnings', () => {
       workspace.textDocuments.filter(({ isDirty }) => isDirty).map(({ uri }) => uri.path),
       [],
     );
+  });
+
+  test('a learnings file in UTF-16 is saved as UTF-8', async () => {
+    await workspace.getConfiguration('netsplit').update('learnings.path', 'windows.md', ConfigurationTarget.Workspace);
+    await workspace.fs.writeFile(fileAt('windows.md'), new Uint8Array([0xff, 0xfe, 0xe9, 0, 0x0a, 0]));
+    await commands.executeCommand('netsplit.learn', { rule: quorum });
+    assert.match(await textOf('windows.md'), /^é\n\n## Distributed Systems Gotchas/);
   });
 
   test('a learnings file with invalid UTF-8 is left unchanged', async () => {
