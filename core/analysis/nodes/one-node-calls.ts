@@ -1,6 +1,6 @@
 /** Calls of the distribution modules that are no sign of a cluster. */
 
-import type { FileFacts } from '../../elixir/facts';
+import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, calledName, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { isLocalLock } from '../values/lock-arguments';
 
@@ -11,8 +11,10 @@ import { isLocalLock } from '../values/lock-arguments';
 export function worksOnOneNode(file: FileFacts, call: Call): boolean {
   const [first, module, name] = call.args;
   switch (calledName(call)) {
-    case ':global.registered_names':
-      return true;
+    case ':global.registered_names': {
+      const generator = parentOf(file, call);
+      return generator?.kind === 'arrow' && tupleItems(generator.pattern, 2).length > 0;
+    }
     case ':global.whereis_name':
       return tupleItems(first, 2).length > 0;
     case ':rpc.call':
