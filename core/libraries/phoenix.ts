@@ -25,7 +25,7 @@ export const usualNames = { 'Phoenix.Endpoint': /\bEndpoint$|^endpoint$/, 'Phoen
 export const pureModules = ['Phoenix.Component', 'Plug.Conn'];
 
 /** Modules that build the response to a request or an event. */
-export const responseModules = ['Phoenix.Controller', 'Phoenix.LiveView'];
+export const responseModules = ['Phoenix.Controller', 'Phoenix.LiveView', 'Phoenix.Token'];
 
 const genServerCallbacks = 'handle_info/2 handle_call/3 handle_cast/2 terminate/2';
 const liveViewTraits = { isProcess: true, per: 'LiveView' } as const;

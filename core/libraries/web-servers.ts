@@ -11,7 +11,7 @@ export const forwarding: readonly string[] = ['plug', 'forward', 'socket'];
 
 /** Matches the plugs and hooks of libraries that keep no record of a request. Phoenix's own function plugs are in lower case. */
 export const statelessPlugs =
-  /^(?:(?:Plug|Phoenix|Sentry|PromEx|Corsica|CORSPlug|RemoteIp|Tidewave|Absinthe|Guardian)(?:\.|$)|accepts$|match$|dispatch$|action$|scrub_params$|protect_from_forgery$|fetch_(?:session|cookies|query_params|flash|live_flash)$|put_(?:\w*layout|view|secure_browser_headers)$)/;
+  /^(?:(?:Plug|Phoenix|Sentry|PromEx|Corsica|CORSPlug|RemoteIp|Tidewave|Absinthe|Guardian|Cldr|Inertia)(?:\.|$)|accepts$|match$|dispatch$|action$|scrub_params$|protect_from_forgery$|fetch_(?:session|cookies|query_params|flash|live_flash)$|put_(?:\w*layout|view|secure_browser_headers)$)/;
 
 /** The behaviour of LiveComponents, which any LiveView may render. */
 export const liveComponent = 'Phoenix.LiveComponent';

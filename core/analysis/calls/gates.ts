@@ -38,7 +38,7 @@ export function gatesBefore(code: Code, start: ModuleInFile): readonly Gate[] {
   const [way, routes] = [new Map([[start.module, start]]), new Set<Call>()];
   for (const each of way.values()) {
     if (getsGatesFromMacro(code, each.module)) return ['unknown'];
-    const own = macrosOf(each).filter((call) => !routes.has(call) && !blocksAround(each.file, call).some(isPipeline));
+    const own = macrosOf(each).filter((call) => !routes.has(call) && !isForSomeRoutes(each.file, call));
     gates.push(...own.flatMap((call) => declaredBy(each.file, call)).flatMap((declared) => gatesOf(code, each, declared)));
     for (const [route, router] of routesTo(code, each.module.name)) {
       routes.add(route);
@@ -54,6 +54,8 @@ const macrosOf = ({ file, module }: ModuleInFile): readonly Call[] => callsIn(fi
 const blocksAround = (file: FileFacts, e: Expr): readonly Call[] => [...ancestorsOf(file, e)].filter((above) => above.kind === 'call');
 
 const isPipeline = ({ name }: Call): boolean => name === 'pipeline';
+
+const isForSomeRoutes = (file: FileFacts, call: Call): boolean => call.name === 'live_session' || blocksAround(file, call).some(isPipeline);
 
 function itemsOf(file: FileFacts, e: Expr | undefined): readonly Expr[] {
   const value = e && definitionOf(file, e.kind === 'binary' && e.operator === 'when' ? e.left : e);

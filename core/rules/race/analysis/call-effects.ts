@@ -59,12 +59,13 @@ const statelessModules: ReadonlySet<string> = new Set([
   ...responseModules,
   ...'Bitwise Calendar Function Gettext JSON Money :crypto :lists :maps :math :rand :telemetry :timer'.split(' '),
 ]);
-const statefulFunctions = /^(?:send|send_after|send_update\w*|spawn\w*|apply(?:_after|_interval)?|\w+_session|\w+_resp_cookie|\w+_async)$/;
+const statefulFunctions =
+  /^(?:send|send_after|send_update\w*|spawn\w*|apply(?:_after|_interval)?|(?!get_)\w+_session|\w+_resp_cookie|\w+_async)$/;
 const statelessFunctions = /^(?:System\.\w+_time|System\.unique_integer|Process\.sleep|Application\.(?:get|fetch|compile)_env!?)$/;
 
 /** What contexts, controllers and LiveViews import from the stateless modules. */
 const statelessImports =
-  /^(?:(?:get|fetch)_(?:change|field)!?|unique_constraint|from|where|select|order_by|limit|lock|preload|join|assoc|ago|from_now|assign(?:_new)?|get_req_header|attach_hook|update|stream(?:_insert|_delete)?|(?:put|clear)_flash|put_status|put_view|json|text|html|render|redirect|send_resp|halt|push_(?:navigate|patch|event)|to_form|connected\?|d?n?gettext)$/;
+  /^(?:(?:get|fetch)_(?:change|field)!?|unique_constraint|from|where|select|order_by|limit|lock|preload|join|assoc|ago|from_now|assign(?:_new)?|get_(?:req_header|session|connect_info|connect_params)|attach_hook|update|stream(?:_insert|_delete)?|(?:put|clear)_flash|put_status|put_view|json|text|html|render|redirect|send_resp|halt|push_(?:navigate|patch|event)|to_form|connected\?|d?n?gettext)$/;
 
 const redisReads = /^(?:M?GET|EXISTS|P?TTL|HM?GET|HGETALL|HEXISTS|SISMEMBER|SMEMBERS|SCARD|LLEN|LRANGE|ZSCORE|ZCARD|ZRANGE)$/;
 
@@ -89,6 +90,7 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): CallEffect['kin
     case 'tells all nodes':
       return 'broadcasts';
     case 'transaction':
+    case 'listens':
       return undefined;
   }
   const isStateless = e.module

@@ -133,6 +133,8 @@ const gates = moduleFile(
     Repo.insert!(%Depot.Token{})
     assign(conn, :current_user, Repo.get(Depot.Token, get_session(conn, :token)))
   end
+  def signs(conn, _), do: assign(conn, :token, Phoenix.Token.sign(conn, "user", get_session(conn, :id)))
+  def subscribes(conn, _), do: Phoenix.PubSub.subscribe(Depot.PubSub, "news") && conn
   def call(conn, options), do: marks(conn, options)
   def on_mount(_, params, _session, socket), do: if(:ets.insert_new(:seen, {params}), do: {:cont, socket}, else: {:halt, socket})`,
 );
@@ -169,6 +171,9 @@ function web({ controller = '', pipeline = '', through = ':api', endpoint = '', 
       scope "/other", Depot.Web do
         pipe_through :other
         post "/", Other, :create
+        live_session :other, on_mount: Depot.Gates do
+          live "/page", Other
+        end
       end`,
     ),
   };
@@ -196,5 +201,6 @@ check('a plug that tests no record of the step keeps the edit', true, [
   web({ pipeline: 'plug :reads_line' }),
   web({ pipeline: 'plug :reads_token', step: sale }),
   web({ pipeline: 'plug :loads_user', step: sale }),
+  web({ pipeline: 'plug :signs\nplug :subscribes\nplug Cldr.Plug.PutLocale' }),
   web({ used: 'import Plug.Conn' }),
 ]);
