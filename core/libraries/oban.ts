@@ -19,6 +19,9 @@ export const oban: Library = {
 
 export const functions: LibraryFunctionTable = [['Oban', 'inserts job', 'insert insert_all']];
 
+/** The Ecto schema of the jobs table. */
+export const jobSchema = 'Oban.Job';
+
 export const behaviours: Behaviours = { 'Oban.Worker': { callbacks: 'perform/1 timeout/1 backoff/1', per: 'job' } };
 
 export const leaderPerSide = 'With `Oban.Peers.Global`, each side of a partition elects its own leader.';

@@ -12,7 +12,7 @@ import { countSteps } from '../../../elixir/step-budget';
 import { builderModules, changesetSteps, repoModule } from '../../../libraries/ecto';
 import { responseModules } from '../../../libraries/phoenix';
 import { isRepoCall } from './commits';
-import { isPlainInsert } from './plain-inserts';
+import { schemasOfPlainInsert } from './plain-inserts';
 import { redisCommandOf } from './stores';
 
 export interface CallEffect {
@@ -82,7 +82,7 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): CallEffect['kin
     case 'reads cache':
       return library.onMiss ? 'unknown' : 'reads';
     case 'inserts rows':
-      return e.kind === 'call' && isPlainInsert(code, file, e) ? 'inserts' : 'changes';
+      return e.kind === 'call' && schemasOfPlainInsert(code, file, e) ? 'inserts' : 'changes';
     case 'inserts job':
       return e.kind === 'call' ? 'inserts' : 'changes';
     case 'changes rows':

@@ -3,27 +3,28 @@
 import { type Gate, gatesBefore } from '../../../analysis/calls/gates';
 import type { ExprInFile } from '../../../analysis/calls/references';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { branchesAround, dependenciesInFileOf, resultsOf } from '../../../analysis/values/data-flow';
+import { branchesAround, resultsOf } from '../../../analysis/values/data-flow';
 import { functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, isAtom, labelOf, tagOf } from '../../../elixir/ir';
+import { isMulti } from '../../../libraries/ecto';
+import { jobSchema } from '../../../libraries/oban';
 import { type CallEffect, type Run, runOf } from './call-effects';
 import { isRepoCall } from './commits';
-import { associationsIn } from './plain-inserts';
+import { associationsIn, type Schemas, schemasOfPlainInsert } from './plain-inserts';
 
 /** `effects` are those of the step at `sites`, which adds to `fields`. */
 export function mayAdmitOnce(code: Code, sites: readonly ExprInFile[], effects: readonly CallEffect[], fields: readonly string[]): boolean {
   const modules = new Map(sites.map(([e, file]) => [moduleOf(file, e), file]));
   const ownClauses = new Set<Expr | undefined>(sites.map(([e, file]) => functionClauseOf(file, e)?.clause));
-  const inserted = effects.filter(({ kind }) => kind === 'inserts').map(({ at }) => schemasBehind(code, at));
+  const inserted = effects.filter(({ kind }) => kind === 'inserts').flatMap(({ at }) => schemasInsertedAt(code, at));
   const mayTestRecord = (gate: Gate): boolean => {
     if (gate === 'unknown') return true;
     if (gate.some(([clause]) => ownClauses.has(clause))) return false;
     const start = gate.flatMap(([clause, file]) => [...descendants(clause)].map((e): ExprInFile => [e, file]));
     const run = runOf(code, start, isInRefusal);
-    if (onlyLoadsUser(run)) return false;
-    if (run.effects.some(({ kind }) => kind !== 'reads')) return true;
+    if (run.effects.some(({ kind }) => kind !== 'reads') && !onlyLoadsUser(run)) return true;
     if (run.exprs.some(([e]) => [...fields, 'updated_at'].includes(labelOf(e)))) return true;
-    return inserted.some((schemas) => mayReadOneOf(code, run, schemas));
+    return inserted.length > 0 && mayReadOneOf(code, run, inserted);
   };
   return [...modules].some(([module, file]) => module && gatesBefore(code, { file, module }).some(mayTestRecord));
 }
@@ -45,19 +46,16 @@ function onlyLoadsUser({ exprs }: Run): boolean {
   return assignsUser && calls.some(({ name }) => name === 'get_session') && !exprs.some(([e]) => isHalt(e));
 }
 
-const schemasIn = (code: Code, exprs: readonly Expr[]): readonly string[] =>
-  exprs
-    .flatMap((e) => (e.kind === 'alias' ? e.name : e.kind === 'call' ? (e.module ?? []) : []))
-    .filter((name) => code.moduleNamed(name)?.schema);
+const schemasInsertedAt = (code: Code, [e, file]: ExprInFile): Schemas =>
+  e.kind === 'call' && (isRepoCall(e) || isMulti(e)) ? (schemasOfPlainInsert(code, file, e) ?? [undefined]) : [jobSchema];
 
-const schemasBehind = (code: Code, [e, file]: ExprInFile): readonly string[] => schemasIn(code, dependenciesInFileOf(file, e));
-
-/** Whether the gate may read a table of `schemas`, also through an association. No schema, on either side, means an unknown table. */
-function mayReadOneOf(code: Code, run: Run, schemas: readonly string[]): boolean {
+/** Whether the gate may read a table of `schemas`, also through an association. A gate that names no schema reads an unknown table. */
+function mayReadOneOf(code: Code, run: Run, schemas: Schemas): boolean {
   if (!run.effects.some(({ at: [e] }) => e.kind === 'call' && isRepoCall(e))) return false;
   const exprs = run.exprs.map(([e]) => e);
-  const named = schemasIn(code, exprs);
+  const named = exprs.flatMap((e) => (e.kind === 'alias' ? e.name : e.kind === 'call' ? (e.module ?? []) : []));
   const associated = code.gather(['schema'], associationsIn).filter(({ name }) => exprs.some((e) => isAtom(e, name)));
-  const isRead = (name: string): boolean => named.includes(name) || associated.some(({ schema }) => schema === name);
-  return named.length === 0 || schemas.length === 0 || schemas.some(isRead);
+  const isRead = (name: string | undefined): boolean =>
+    name === undefined || named.includes(name) || associated.some(({ schema }) => schema === name);
+  return !named.some((name) => code.moduleNamed(name)?.schema) || schemas.some(isRead);
 }

@@ -16,11 +16,17 @@ type Test = (e: Expr, frame: Frame) => boolean;
 
 const maxSteps = 300;
 
-/** An insert can change rows through `on_conflict:`, and through an association that holds a loaded row or its changeset. */
-export function isPlainInsert(code: Code, file: FileFacts, insert: Call): boolean {
+/** An undefined entry stands for a schema that the code does not name. */
+export type Schemas = readonly (string | undefined)[];
+
+/**
+ * Returns the schemas of the new rows, or undefined if the insert may change an existing row. It can do so through `on_conflict:`, and
+ * through an association that holds a loaded row or its changeset.
+ */
+export function schemasOfPlainInsert(code: Code, file: FileFacts, insert: Call): Schemas | undefined {
   const [row, second, third] = insert.args.slice(isMulti(insert) ? 2 : 0);
-  if (insert.name === 'insert_all') return cannotUpsert(file, third);
-  return cannotUpsert(file, second) && buildsOnlyNewRows(code, file, row);
+  if (insert.name === 'insert_all') return cannotUpsert(file, third) ? [row?.kind === 'alias' ? row.name : undefined] : undefined;
+  return cannotUpsert(file, second) ? schemasOfNewRows(code, file, row) : undefined;
 }
 
 function cannotUpsert(file: FileFacts, given: Expr | undefined): boolean {
@@ -31,8 +37,9 @@ function cannotUpsert(file: FileFacts, given: Expr | undefined): boolean {
   return !action || isAtom(action, 'nothing') || isAtom(action, 'raise');
 }
 
-function buildsOnlyNewRows(code: Code, file: FileFacts, row: Expr | undefined): boolean {
+function schemasOfNewRows(code: Code, file: FileFacts, row: Expr | undefined): Schemas | undefined {
   const associations = code.gather(['schema'], associationsIn);
+  const schemas: (string | undefined)[] = [];
   let steps = 0;
 
   /** Whether each value of `e` passes, through variables, branches and the project's functions. */
@@ -48,7 +55,21 @@ function buildsOnlyNewRows(code: Code, file: FileFacts, row: Expr | undefined): 
     return values.length > 0 ? values.every((value) => always(value, frame, test)) : test(e, frame);
   }
 
+  /** The schemas whose rows `e` itself builds. */
+  function builtBy(e: Expr): Schemas {
+    if (e.kind === 'map') return e.struct ? [e.struct.kind === 'alias' ? e.struct.name : undefined] : [];
+    if (e.kind !== 'call') return [];
+    const [first, second] = e.args;
+    if (/^struct!?$/.test(e.name)) return [first && labelOf(first)];
+    if (!/^(?:build|cast|put)_assoc$/.test(e.name)) return [];
+    const declared = associations.filter(({ name }) => isAtom(second, name));
+    // The row that a new one belongs to is usually loaded. If it is new too, its own struct shows that.
+    const built = declared.filter(({ macro }) => macro !== 'belongs_to' || e.name !== 'put_assoc');
+    return declared.length > 0 ? built.map(({ schema }) => schema || undefined) : [undefined];
+  }
+
   const isNew: Test = (e, frame) => {
+    schemas.push(...builtBy(e));
     if (e.kind === 'map') return areChangesPlain(e, frame);
     if (e.kind === 'list') return !e.tail && e.items.every((item) => always(item, frame, isNew));
     if (e.kind === 'fn') return e.clauses.flatMap(({ body }) => resultsOf(body)).every((result) => always(result, frame, isNew));
@@ -79,7 +100,7 @@ function buildsOnlyNewRows(code: Code, file: FileFacts, row: Expr | undefined): 
     return always(value, frame, (e, at) => isOneOf(e.kind, 'atom', 'string') || (keepsKey && isLoaded(e)) || isNew(e, at));
   }
 
-  return always(row, { file }, isNew);
+  return always(row, { file }, isNew) ? schemas : undefined;
 }
 
 export const associationsIn = ({ exprs }: FileFacts) =>

@@ -133,6 +133,7 @@ const gates = moduleFile(
     Repo.insert!(%Depot.Token{})
     assign(conn, :current_user, Repo.get(Depot.Token, get_session(conn, :token)))
   end
+  def loads_line(conn, _), do: assign(conn, :current_line, Repo.get(Depot.Line, get_session(conn, :ref)))
   def signs(conn, _), do: assign(conn, :token, Phoenix.Token.sign(conn, "user", get_session(conn, :id)))
   def subscribes(conn, _), do: Phoenix.PubSub.subscribe(Depot.PubSub, "news") && conn
   def call(conn, options), do: marks(conn, options)
@@ -189,6 +190,9 @@ check('no edit behind a plug or a hook that may let the step through once', fals
   web({ pipeline: 'plug :reads_line', step: sale }),
   web({ pipeline: 'plug :reads_table', step: sale }),
   web({ pipeline: 'plug :preloads', step: sale }),
+  web({ pipeline: 'plug :loads_line', step: sale }),
+  web({ pipeline: 'plug :reads_line', step: `${credit}\n%Depot.Token{} |> Ecto.build_assoc(:lines) |> Repo.insert!()` }),
+  web({ pipeline: 'plug :reads_line', step: `${credit}\nRepo.insert_all("lines", [%{kind: inspect(Depot.Token)}])` }),
   web({ through: '[:api, :other]' }),
   web({ through: '[:api, :marks]' }),
   web({ endpoint: 'plug Depot.Gates' }),
@@ -201,6 +205,7 @@ check('a plug that tests no record of the step keeps the edit', true, [
   web({ pipeline: 'plug :reads_line' }),
   web({ pipeline: 'plug :reads_token', step: sale }),
   web({ pipeline: 'plug :loads_user', step: sale }),
+  web({ pipeline: 'plug :loads_user', step: `${credit}\n%Depot.Token{} |> Ecto.build_assoc(:lines) |> Repo.insert!()` }),
   web({ pipeline: 'plug :signs\nplug :subscribes\nplug Cldr.Plug.PutLocale' }),
   web({ used: 'import Plug.Conn' }),
 ]);
