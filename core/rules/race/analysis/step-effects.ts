@@ -13,6 +13,7 @@ import { ancestorsOf, exprsIn, type FunctionDef, functionClauseOf, parentOf } fr
 import type { Expr } from '../../../elixir/ir';
 import { type CallEffect, isInvocation, maxFunctions, runOf } from './call-effects';
 import { mayAdmitOnce } from './once-only-gates';
+import { mayHaveSender } from './senders';
 
 export interface Effect extends CallEffect {
   /** False if it runs after the update. */
@@ -52,15 +53,11 @@ export function stepAround(code: Code, update: ExprInFile, fields: readonly stri
   };
   const references = sites.map(([e]) => e);
   const unknown: Step = { sites, effects: [{ kind: 'unknown', at: update, isEarly: true }] };
-  if (seen.size > maxFunctions || [...seen].some((def) => mayHaveHiddenCallers(code, def, references) || takesMessages(def)))
-    return unknown;
+  if (seen.size > maxFunctions || [...seen].some((def) => mayHaveHiddenCallers(code, def, references))) return unknown;
+  if (sites.some((site) => mayHaveSender(code, site))) return unknown;
   const effects = [...effectsOn(true), ...effectsOn(false)];
   return effects.some(({ kind }) => kind === 'unknown') || mayAdmitOnce(code, sites, effects, fields) ? unknown : { sites, effects };
 }
-
-/** Whether a message or a job starts the function. Its senders are callers too, and they cannot be listed. */
-const takesMessages = ({ name }: FunctionDef): boolean =>
-  /^(?:handle_(?:call|cast|info|continue|async|message|batch|events)|perform)$/.test(name);
 
 /** The effects that may change stored state. */
 export const writesOf = ({ effects }: Step): readonly Effect[] => effects.filter(({ kind }) => kind !== 'reads');

@@ -116,6 +116,18 @@ check('no edit behind a message or a job, whose sender may have checked', false,
   'use GenServer\ndef handle_cast({:credit, id}, state), do: {:noreply, Depot.Wallets.credit(id) && state}',
   'use Phoenix.LiveView\ndef handle_info({:paid, id}, socket), do: {:noreply, assign(socket, :wallet, Depot.Wallets.credit(id))}',
   'use Oban.Worker\ndef perform(%{args: %{"id" => id}}), do: Depot.Wallets.credit(id)',
+  'def loop do\nreceive do\n{:credit, id} -> Depot.Wallets.credit(id)\nend\nend',
+  'use GenServer\ndef init(id), do: {:ok, Depot.Wallets.credit(id)}',
+  '@behaviour :gen_statem\ndef handle_event(:cast, {:credit, id}, _state, _data), do: {:keep_state, Depot.Wallets.credit(id)}',
+  'use Phoenix.LiveComponent\ndef update(%{paid: id}, socket), do: {:ok, assign(socket, :wallet, Depot.Wallets.credit(id))}',
+  'use Commanded.Event.Handler\ndef handle(%{id: id}, _metadata), do: Depot.Wallets.credit(id)',
+]);
+
+check("a client's own request keeps the edit", true, [
+  'use Depot.Web, :controller\ndef create(conn, %{"id" => id}), do: json(conn, Depot.Wallets.credit(id))',
+  'use Depot.Web, :live_view\ndef handle_event("pay", %{"id" => id}, socket), do: {:noreply, assign(socket, :wallet, Depot.Wallets.credit(id))}',
+  'use Phoenix.Channel\ndef handle_in("pay", %{"id" => id}, socket), do: {:reply, {:ok, Depot.Wallets.credit(id)}, socket}',
+  'use Ecto.Schema\ndef welcome(id), do: Depot.Wallets.credit(id)',
 ]);
 
 const refuse = 'conn |> put_session(:return_to, conn.request_path) |> send_resp(409, "") |> halt()';
@@ -145,12 +157,15 @@ const sale = `${credit}\nRepo.insert!(%Depot.Line{})`;
 
 function web({ controller = '', pipeline = '', through = ':api', endpoint = '', session = '[]', used = '', step = credit }) {
   const isLive = session !== '[]' || controller.startsWith('on_mount');
-  const head = isLive ? 'mount(%{"id" => id}, _session, _socket)' : 'create(_conn, %{"id" => id})';
+  const head = isLive ? 'mount(%{"id" => id}, _session, _socket)' : 'create(conn, %{"id" => id})';
   return {
     ...gates,
     ...moduleFile('Depot.Token', 'use Ecto.Schema\nschema "tokens" do\nhas_many :lines, Depot.Line\nend'),
     ...moduleFile('Depot.Web', `defmacro __using__(_) do\nquote do\n${used}\nend\nend`),
-    ...moduleFile('Depot.Web.Pay', `use Depot.Web, :controller\nimport Depot.Gates\n${controller}\ndef ${head} do\n${step}\nend`),
+    ...moduleFile(
+      'Depot.Web.Pay',
+      `use Depot.Web, ${isLive ? ':live_view' : ':controller'}\nimport Depot.Gates\n${controller}\ndef ${head} do\n${step}\nend`,
+    ),
     ...moduleFile('Depot.Web.Endpoint', `use Phoenix.Endpoint\nplug Plug.Parsers\n${endpoint}\nplug Depot.Web.Router`),
     ...moduleFile(
       'Depot.Web.Router',

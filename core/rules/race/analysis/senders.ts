@@ -1,0 +1,25 @@
+/** Decides whether code runs for a message, a job or an event. Its senders are callers too, and they cannot be listed. */
+
+import { callersOfFunction, summaryAround } from '../../../analysis/calls/call-graph';
+import type { ExprInFile } from '../../../analysis/calls/references';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { enclosing, functionClauseOf } from '../../../elixir/facts';
+import { knownBehaviours } from '../../../libraries/functions';
+
+/** The callbacks that a client starts, in a behaviour that serves clients. */
+const clientCallbacks = /^(?:call|mount|handle_params|handle_event|join|handle_in|websocket_handle)$/;
+
+/** A module may adopt its behaviour in a way that is not recognised. */
+const messageCallbacks = /^(?:handle_(?:call|cast|info|continue|async|message|batch|events)|perform)$/;
+
+export function mayHaveSender(code: Code, [e, file]: ExprInFile): boolean {
+  if (enclosing(file, e, 'receive')) return true;
+  const [def, fn] = [functionClauseOf(file, e)?.def, summaryAround(file, e)];
+  if (!def || !fn) return false;
+  if (messageCallbacks.test(def.name)) return true;
+  const behaviour = knownBehaviours.get(fn.behaviour ?? '');
+  if (behaviour) return !behaviour.per || (def.callback !== undefined && !clientCallbacks.test(def.name));
+  // What the project does not call may be a callback of a library that is not known.
+  const mayBeCallback = code.moduleNamed(fn.module)?.hasUnknownCallbacks === true && !def.module.schema;
+  return mayBeCallback && callersOfFunction(code, fn).length === 0;
+}
