@@ -9,6 +9,9 @@ export const webServers: readonly string[] = ['Bandit', 'Plug.Cowboy', 'Plug.Ada
 /** Macros of endpoints, routers and sockets that pass a request on to a module, which may pass it on again. */
 export const forwarding: readonly string[] = ['plug', 'forward', 'socket'];
 
+/** Macros of routers that lead to one action. */
+export const routeMacros: readonly string[] = 'get post put patch delete options head match live'.split(' ');
+
 /** Matches the plugs and hooks of libraries that keep no record of a request. Phoenix's own function plugs are in lower case. */
 export const statelessPlugs =
   /^(?:(?:Plug|Phoenix|Sentry|PromEx|Corsica|CORSPlug|RemoteIp|Tidewave|Absinthe|Guardian|Cldr|Inertia)(?:\.|$)|accepts$|match$|dispatch$|action$|scrub_params$|protect_from_forgery$|fetch_(?:session|cookies|query_params|flash|live_flash)$|put_(?:\w*layout|view|secure_browser_headers)$)/;

@@ -11,7 +11,7 @@ import {
   textOf,
 } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, keywordValue, labelOf, tupleItems } from '../../elixir/ir';
-import { statelessPlugs } from '../../libraries/web-servers';
+import { routeMacros, statelessPlugs } from '../../libraries/web-servers';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import { clausesOf, definitionOf } from '../values/data-flow';
@@ -37,7 +37,10 @@ export function gatesBefore(code: Code, start: ModuleInFile): readonly Gate[] {
   const gates: Gate[] = [];
   const [way, routes] = [new Map([[start.module, start]]), new Set<Call>()];
   for (const each of way.values()) {
-    if (getsGatesFromMacro(code, each.module)) return ['unknown'];
+    if (getsGatesFromMacro(code, each.module) || isRoutedInMacro(code, each.module)) return ['unknown'];
+    // A controller, router or endpoint may override `call/2`, which runs before its plugs.
+    const override = findFunction(each.module, 'call', 2);
+    if (override) gates.push(clausesOf(override).map((clause) => [clause, each.file]));
     const own = macrosOf(each).filter((call) => !routes.has(call) && !isForSomeRoutes(each.file, call));
     gates.push(...own.flatMap((call) => declaredBy(each.file, call)).flatMap((declared) => gatesOf(code, each, declared)));
     for (const [route, router] of routesTo(code, each.module.name)) {
@@ -103,6 +106,13 @@ function gatesOf(code: Code, { file, module }: ModuleInFile, { isHook, named }: 
     if (def) return [clausesOf(def).map((clause) => [clause, home.file])];
   }
   return statelessPlugs.test(name) ? [] : ['unknown'];
+}
+
+/** Whether quoted code has a route to the module. The pipelines of that route are not known. */
+function isRoutedInMacro(code: Code, { name }: ModuleDef): boolean {
+  const route = new RegExp(String.raw`\b(?:${routeMacros.join('|')}|resources|forward)\b.*\b${lastPart(name)}\b`);
+  const files = code.filesWith([lastPart(name), 'quote']).flatMap(({ path }) => code.factsAt(path) ?? []);
+  return files.some((file) => file.exprs.some((e) => e.kind === 'quote' && route.test(textOf(file, e.range))));
 }
 
 /** Whether a `use` of the project adds a plug or a hook. Quoted code is not analysed. */

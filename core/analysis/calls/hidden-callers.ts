@@ -1,8 +1,9 @@
 /** Detects callers that `referencesTo` cannot list. This parses other files, so it is used only for building edits. */
 
-import { type FileFacts, type FunctionDef, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, type FunctionDef, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, isAlias, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { routeMacros } from '../../libraries/web-servers';
 import { isOneOf } from '../../text/one-of';
 import type { Code } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
@@ -11,6 +12,8 @@ import { acceptsArityOf } from './references';
 /** Whether the project may call `def` other than by `references`: through a computed module, by its name as a value, or in a macro. */
 export function mayHaveHiddenCallers(code: Code, def: FunctionDef, references: readonly Expr[]): boolean {
   if (code.functionsNamed(`${def.module.name}.${def.name}`).find(({ arity }) => arity === def.arity)?.isPrivate) return false;
+  // A hook's callers are the views and routes that name its module.
+  if (def.name === 'on_mount' && def.arity === 4) return true;
   const naming = code.filesWith([def.name]);
   if (someFile(code, naming, (file) => file.exprs.some((e) => !references.includes(e) && mayReferTo(file, e, def)))) return true;
 
@@ -49,15 +52,25 @@ function mayReferTo(file: FileFacts, e: Expr, def: FunctionDef): boolean {
     return isAlias(module, def.module.name) || isComputed(module);
   }
   if (!isLooseName(file, e, def)) return false;
+  if (isPlugOfOtherModule(file, e, def)) return true;
   const [module, args] = neighboursOf(file, e);
   return isAlias(module, def.module.name) || (isComputed(module) && args?.kind === 'list');
+}
+
+/** Whether `e` names an imported function as a plug. */
+function isPlugOfOtherModule(file: FileFacts, e: Expr, def: FunctionDef): boolean {
+  const parent = parentOf(file, e);
+  const given = parent?.kind === 'list' || (parent?.kind === 'binary' && parent.operator === 'when') ? parent : e;
+  const call = parentOf(file, given);
+  const isPlug = call?.kind === 'call' && isOneOf(call.name, 'plug', 'pipe_through') && call.args[0] === given;
+  return isPlug && def.arity === 2 && moduleOf(file, e)?.name !== def.module.name;
 }
 
 /** Whether `e` is the function's name as a value that belongs to no other module. A route runs nothing but plugs before its action. */
 function isLooseName(file: FileFacts, e: Expr, def: FunctionDef): boolean {
   const parent = isAtom(e, def.name) ? parentOf(file, e) : undefined;
   if (!parent || (parent.kind === 'pair' && parent.key === e)) return false;
-  if (parent.kind === 'call' && parent.local && /^(?:get|post|put|patch|delete|options|head|match|live)$/.test(parent.name)) return false;
+  if (parent.kind === 'call' && parent.local && routeMacros.includes(parent.name)) return false;
   const [module] = neighboursOf(file, e);
   return module?.kind !== 'alias' || module.name === def.module.name;
 }

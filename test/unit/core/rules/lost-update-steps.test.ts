@@ -195,6 +195,8 @@ function web({ controller = '', pipeline = '', through = ':api', endpoint = '', 
   };
 }
 
+const bonus = (head: string) => moduleFile('Depot.Bonus', `${head}, do: ${credit}`);
+
 check('no edit behind a plug or a hook that may let the step through once', false, [
   web({ controller: 'plug :marks when action == :create' }),
   web({ controller: 'plug :flags' }),
@@ -213,6 +215,10 @@ check('no edit behind a plug or a hook that may let the step through once', fals
   web({ endpoint: 'plug Depot.Gates' }),
   web({ session: '[{Depot.Gates, :once}]' }),
   web({ used: 'plug Depot.Gates' }),
+  web({ controller: 'def call(conn, options), do: conn |> marks([]) |> super(options)' }),
+  { ...web({}), ...moduleFile('Depot.Routes', 'defmacro pay do\nquote do\npost "/pay", Depot.Web.Pay, :create\nend\nend') },
+  { ...web({ pipeline: 'plug :marks\nplug :bonus', step: 'id' }), ...bonus('def bonus(conn, id)') },
+  { ...web({ session: '[Depot.Gates, Depot.Bonus]', step: 'id' }), ...bonus('def on_mount(_, id, _session, _socket)') },
 ]);
 
 check('a plug that tests no record of the step keeps the edit', true, [
@@ -222,5 +228,6 @@ check('a plug that tests no record of the step keeps the edit', true, [
   web({ pipeline: 'plug :loads_user', step: sale }),
   web({ pipeline: 'plug :loads_user', step: `${credit}\n%Depot.Token{} |> Ecto.build_assoc(:lines) |> Repo.insert!()` }),
   web({ pipeline: 'plug :signs\nplug :subscribes\nplug Cldr.Plug.PutLocale' }),
+  { ...web({ controller: 'plug :reads_token when action == :bonus', step: 'id' }), ...bonus('def bonus(user, id)') },
   web({ used: 'import Plug.Conn' }),
 ]);
