@@ -15,7 +15,14 @@ import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
 import { stepAround, writesOf } from './analysis/step-effects';
 import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
-import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions, redisCommandOf } from './analysis/stores';
+import {
+  atomicAdviceOf,
+  isWritableByMany,
+  libraryStoreAccessesIn,
+  overwritingFunctions,
+  redisCommandOf,
+  usesSameStore,
+} from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions, updatesOverlapping } from './edits/lost-update';
 
@@ -71,10 +78,14 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the step writes nothing but this update, and those that overlap it, as in a transfer. One edit covers these. */
+/**
+ * Whether the step writes nothing but this update, and those that overlap it, as in a transfer. One edit covers these. It does not cover an
+ * earlier read of the store, which may test the old value.
+ */
 function isOnlyWrite(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
   const own = updatesOverlapping(update, all).flatMap(({ read, write }) => [read.call, write.call]);
-  return writesOf(stepAround(code, [update.write.call, file], [], own)).length === 0;
+  const step = stepAround(code, [update.write.call, file], [], own);
+  return writesOf(step).length === 0 && !step.effects.some(({ isEarly, at: [e] }) => isEarly && usesSameStore(e, update.write.call));
 }
 
 const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';

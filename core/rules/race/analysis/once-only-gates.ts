@@ -11,9 +11,11 @@ import { jobSchema } from '../../../libraries/oban';
 import { type CallEffect, type Run, runOf } from './call-effects';
 import { isRepoCall } from './commits';
 import { associationsIn, type Schemas, schemasOfPlainInsert } from './plain-inserts';
+import { usesSameStore } from './stores';
 
 /** `effects` are those of the step at `sites`, which adds to `fields`. */
 export function mayAdmitOnce(code: Code, sites: readonly ExprInFile[], effects: readonly CallEffect[], fields: readonly string[]): boolean {
+  const update = sites[0]?.[0];
   const modules = new Map(sites.map(([e, file]) => [moduleOf(file, e), file]));
   const ownClauses = new Set<Expr | undefined>(sites.map(([e, file]) => functionClauseOf(file, e)?.clause));
   const inserted = effects.filter(({ kind }) => kind === 'inserts').flatMap(({ at }) => schemasInsertedAt(code, at));
@@ -23,6 +25,7 @@ export function mayAdmitOnce(code: Code, sites: readonly ExprInFile[], effects: 
     const start = gate.flatMap(([clause, file]) => [...descendants(clause)].map((e): ExprInFile => [e, file]));
     const run = runOf(code, start, isInRefusal);
     if (run.effects.some(({ kind }) => kind !== 'reads') && !onlyLoadsUser(run)) return true;
+    if (run.effects.some(({ at: [e] }) => usesSameStore(e, update))) return true;
     if (run.exprs.some(([e]) => [...fields, 'updated_at'].includes(labelOf(e)))) return true;
     return inserted.length > 0 && mayReadOneOf(code, run, inserted);
   };

@@ -10,6 +10,7 @@ import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts
 import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
+import { isRepoCall } from './commits';
 
 export function etsAccessesIn(file: FileFacts): StoreAccesses {
   return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap(
@@ -100,3 +101,7 @@ export function atomicAdviceOf(file: FileFacts, { read, write }: LostUpdate): st
   if (!/command!?$/.test(write.call.name) || !redisCommandOf(file, write.call)) return libraryFunctionOf(write.call)?.atomic;
   return isSumOf(file, write.value, read.call) ? '`INCRBY`, or a Lua script' : 'a Lua script, or `WATCH` with `MULTI`';
 }
+
+/** Whether both call the same key-value library, and so may use the same key. A Repo's rows are told apart by their schemas. */
+export const usesSameStore = (a: Expr, b: Expr | undefined): boolean =>
+  a.kind === 'call' && b?.kind === 'call' && a.module !== undefined && a.module === b.module && !isRepoCall(a);

@@ -231,3 +231,16 @@ check('a plug that tests no record of the step keeps the edit', true, [
   { ...web({ controller: 'plug :reads_token when action == :bonus', step: 'id' }), ...bonus('def bonus(user, id)') },
   web({ used: 'import Plug.Conn' }),
 ]);
+
+test("no edit of a store's counter whose old value a caller or a plug may test", () => {
+  const get = 'Redix.command!(:redis, ["GET", "credits:#{id}"])';
+  const counter = moduleFile(
+    'Depot.Wallets',
+    `def credit(id) do\nn = ${get}\nRedix.command!(:redis, ["SET", "credits:#{id}", String.to_integer(n || "0") + 100])\nend`,
+  );
+  const plug = `plug :first\ndef first(%{params: %{"id" => id}} = conn, _), do: if(${get}, do: halt(conn), else: conn)`;
+  const offered = [web({}), web({ step: `if ${get} == nil, do: ${credit}` }), web({ controller: plug })].map((files) =>
+    findingsOf('kv-get-then-put', { ...counter, ...files }).map(({ suggestions }) => suggestions?.().some((each) => each.class !== 'lab')),
+  );
+  assert.deepEqual(offered, [[true], [false], [false]]);
+});
