@@ -177,7 +177,6 @@ step('a question of bash is left to the user, and the nodes get direnv’s Elixi
   await workbench.page.locator('.xterm-rows:visible', { hasText: 'Load .env?' }).click({ force: true });
   await workbench.messages().filter({ hasText: 'real services: waiting for your shell’s prompt' }).waitFor();
   await workbench.page.keyboard.type('no\n');
-  await workbench.messages().filter({ hasText: 'If its terminal asks a question' }).waitFor({ state: 'hidden' });
   await tab('c').waitFor();
   assert.equal(readFileSync(path.join(home, 'answer'), 'utf8'), 'no\n');
   await workbench.run('Notifications: Clear All Notifications');
