@@ -3,9 +3,12 @@ import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/los
 import { stakeOfValue } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
+import { forLabUnless } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
+import { contains } from '../../text/positions';
 import { helperReads } from './analysis/ets-columns';
 import { isCounter, isRate, losesEntries, writesOnlySums } from './analysis/ets-counters';
+import { isOnlyWrite } from './analysis/only-write';
 import { etsAccessesIn, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
@@ -30,7 +33,11 @@ export default {
       const update = sum ?? (ofRead[0] as LostUpdate);
       const { read, write } = update;
       const counting = updateCounterSuggestion(code, file, update, updates);
-      const fix = counting?.isPlain && counting.class === 'fix' && { title: counting.title, edits: counting.edits };
+      const isCovered = ({ call }: (typeof direct)[number]): boolean =>
+        counting?.edits.some(({ range }) => contains(range, call.range)) ?? false;
+      const isSound = (): boolean =>
+        isOnlyWrite(code, file, write.call, [read.call, write.call, ...direct.filter(isCovered).map(({ call }) => call)]);
+      const fix = counting?.isPlain && counting.class === 'fix' && isSound() && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter && writesOnlySums(code, file, counter) ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
@@ -42,7 +49,7 @@ export default {
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${advice}.`,
         ...(!sum && (!mayLoseData || (stake && 'at' in stake)) && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(code, file, update, updates, project) }),
+        ...(fix ? { fix } : { suggestions: () => forLabUnless(isSound(), lostUpdateSuggestions(code, file, update, updates, project)) }),
       });
     }
   },

@@ -13,16 +13,9 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { forLabUnless } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
-import { stepAround, writesOf } from './analysis/step-effects';
+import { isOnlyWrite } from './analysis/only-write';
 import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
-import {
-  atomicAdviceOf,
-  isWritableByMany,
-  libraryStoreAccessesIn,
-  overwritingFunctions,
-  redisCommandOf,
-  usesSameStore,
-} from './analysis/stores';
+import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions, updatesOverlapping } from './edits/lost-update';
 
@@ -66,8 +59,11 @@ export default {
         ...(isAtomicsOrCountersCall(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
-        suggestions: () =>
-          forLabUnless(isOnlyWrite(code, file, update, updates), lostUpdateSuggestions(code, file, update, updates, project)),
+        suggestions: () => {
+          // One edit covers the updates that overlap, as in a transfer.
+          const own = updatesOverlapping(update, updates).flatMap((each) => [each.read.call, each.write.call]);
+          return forLabUnless(isOnlyWrite(code, file, write.call, own), lostUpdateSuggestions(code, file, update, updates, project));
+        },
         ...(isSharedCounter(code, file, race) &&
           !isOneOff(file, write.call) &&
           !isNamedHarmless(file, update) &&
@@ -77,16 +73,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/**
- * Whether the step writes nothing but this update, and those that overlap it, as in a transfer. One edit covers these. It does not cover an
- * earlier read of the store, which may test the old value.
- */
-function isOnlyWrite(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const own = updatesOverlapping(update, all).flatMap(({ read, write }) => [read.call, write.call]);
-  const step = stepAround(code, [update.write.call, file], [], own);
-  return writesOf(step).length === 0 && !step.effects.some(({ isEarly, at: [e] }) => isEarly && usesSameStore(e, update.write.call));
-}
 
 const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
 
