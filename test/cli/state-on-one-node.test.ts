@@ -139,6 +139,8 @@ test('the report has the command of the drill, also for information that gets on
     assert.match(stdout, mix.includes('libcluster') ? /^warning\[state-on/m : /^info\[state-on-one-node] lib/m);
     assert.match(stdout, /^ += drill: netsplit drill --finding lib\/game\.ex:5$/m);
   }
+  const piped = await netsplit(['check'], { cwd: directory(t, project) });
+  assert.match(piped.stderr, /run `netsplit drill --finding lib\/game\.ex:5`/);
 });
 
 test('a draft finds a start that names the server by another alias', async (t) => {

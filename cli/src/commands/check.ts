@@ -39,6 +39,7 @@ import { parseLevels } from '../options/rule-levels';
 import { applyOrWriteBaseline, reportOf } from '../output/assemble-report';
 import { baselineOfFlags, configuredBaselines } from '../output/baseline';
 import { writeOutputs } from '../output/destinations';
+import { drillCommandsOf } from '../output/drill-command';
 import { exitStatusOf } from '../output/exit-status';
 import { describeNote, describeSummary, type Findings, findingsOf, type ProblemNote, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -206,6 +207,9 @@ function writeReport(report: Report, linted: LintRun, targets: readonly Target[]
   }
   writeOutputs(options, host, (format) => formats[format](report, noColours));
   if (!options.diff && options.format === 'pretty') return;
+  if (options.format === 'concise' && !options.diff)
+    for (const command of findingsOf(report).flatMap(({ path, finding }) => drillCommandsOf(report, path, finding)))
+      host.note(`to see it fail on real nodes, run \`${command}\`.`);
   host.note(describeSummary(report));
   const places = findingsOf(report).flatMap(({ finding }) => mergedFindingsOf(finding));
   const unsafe = options.fixing === 'safe' ? places.filter((finding) => safetyOf(finding) === 'unsafe').length : 0;

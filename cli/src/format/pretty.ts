@@ -7,7 +7,7 @@ import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { caveatsOf } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
-import { drillCommandAt, secondNodeRule } from '../output/drill-command';
+import { drillCommandsOf } from '../output/drill-command';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { codeFrame } from './frame';
@@ -43,9 +43,6 @@ function findingLine(report: Report, path: string, { rule, severity, message, ra
   const label = severityColour(colours, severity)(`${severity}[${rule.id}]`);
   return `${label} ${colours.bold(`${oneLine(path)}:${line}:${column}`)}  ${oneLine(message)}`;
 }
-
-const drillCommandsOf = (report: Report, path: string, { rule, range }: LintFinding): readonly string[] =>
-  rule.id === secondNodeRule ? [drillCommandAt(path, regionOf(report, path, range).start.line)] : [];
 
 function findingText(report: Report, path: string, finding: LintFinding, colours: Colours): string {
   const { rule, severity, message, range, related = [] } = finding;
