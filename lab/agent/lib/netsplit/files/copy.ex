@@ -97,9 +97,17 @@ defmodule Netsplit.Files.Copy do
       Enum.each([from, to], &:prim_file.close/1)
       info = File.Stat.to_record(%{stat(partial) | mode: stat.mode, mtime: stat.mtime})
       :prim_file.write_file_info(partial, info, time: :posix)
-      unless stale?.(), do: :prim_file.make_link(partial, target)
+      unless stale?.(), do: publish(partial, target)
       :prim_file.delete(partial)
     end
+  end
+
+  # A link never replaces the target, but some file systems have no hard links.
+  @spec publish(Path.t(), Path.t()) :: term
+  defp publish(partial, target) do
+    with {:error, reason} when reason != :eexist <- :prim_file.make_link(partial, target),
+         nil <- stat(target),
+         do: :prim_file.rename(partial, target)
   end
 
   @doc "Copies a directory's entries, unless the directory is large and outside the project."
