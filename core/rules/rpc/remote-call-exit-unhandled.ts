@@ -1,5 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, type Clause, calledName, callsBelow, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
+import { type Call, type Clause, calledName, callsBelow, descendants, type Expr, isAtom, type Try, tupleItems } from '../../elixir/ir';
 import { genServerLikeModules } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -57,7 +57,9 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
   for (const { patterns, guard } of e.catch) {
     const [kind, reason] = patterns;
     if (!reason || (kind?.kind === 'atom' && kind.value !== 'exit')) continue;
-    const inside = [...descendants(reason), ...(guard ? descendants(guard) : [])];
+    // In `{reason, {GenServer, :call, _}}`, the second element only names the call.
+    const [cause = reason] = tupleItems(reason, 2);
+    const inside = [...descendants(cause), ...(guard ? descendants(guard) : [])];
     const atoms = inside.filter((part) => part.kind === 'atom').map((part) => part.value);
     if (atoms.length === 0) return undefined;
     for (const atom of atoms) named.add(atom);
