@@ -30,16 +30,24 @@ export function nodesAgree(history: History): Verdict {
 
 const rowsOnlyIn = (mine: readonly Row[] = [], theirs: readonly Row[] = []): readonly Row[] => multisetDifference(mine, theirs, rowText);
 
+const ownRowsOf = (table: string, outcome: Outcome, other: Outcome): readonly Row[] =>
+  rowsOnlyIn(outcome.before[table], other.before[table]);
+
+/** Counts the rows of `ownRowsOf` that the calls changed or deleted. */
+const countTouched = (table: string, outcome: Outcome, other: Outcome): number =>
+  rowsOnlyIn(ownRowsOf(table, outcome, other), outcome.tables[table]).length;
+
 /**
  * Drops the rows that only `outcome` had before the calls, and that the calls left alone, such as the heartbeat of each booted node. A
- * table that ends the same in both outcomes stays whole.
+ * table stays whole if it ends the same in both outcomes, or if the calls touched more such rows in one of them.
  */
 function withoutOwnRows(outcome: Outcome, other: Outcome): Outcome {
   const tables = Object.fromEntries(
     Object.entries(outcome.tables).map(([table, rows]) => {
       const theirs = other.tables[table] ?? [];
       const isSame = rows.length === theirs.length && rowsOnlyIn(rows, theirs).length === 0;
-      return [table, isSame ? rows : rowsOnlyIn(rows, rowsOnlyIn(outcome.before[table], other.before[table]))];
+      const isTouchedAlike = countTouched(table, outcome, other) === countTouched(table, other, outcome);
+      return [table, isSame || !isTouchedAlike ? rows : rowsOnlyIn(rows, ownRowsOf(table, outcome, other))];
     }),
   );
   return { ...outcome, tables, state: stateOf(tables, outcome.observed) };

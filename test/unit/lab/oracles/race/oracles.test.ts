@@ -226,6 +226,19 @@ test('rows that differ between one node and two before the calls count only if t
   assert.equal(verdictWith(['up'], ['up', 'up', 'up']), 'beats: 2 rows; on one node: 1');
 });
 
+test('a row of the setup that the calls delete only on one node is a difference, even if its values differ', () => {
+  const statusWith = (one: readonly string[], two: readonly string[]) => {
+    const codes = (hosts: readonly string[]) => ({ codes: hosts.map((host) => ({ host })) });
+    const runs = (['ab', 'ba'] as const).flatMap((order) => [
+      run(order, ok, ok, codes(one), { nodes: 1, before: codes(['alone']) }),
+      run(order, ok, ok, codes(two), { before: codes(['paired']) }),
+    ]);
+    return nodesAgree(history(runs)).status;
+  };
+  assert.deepEqual([statusWith([], ['paired']), statusWith(['alone'], [])], ['fail', 'fail']);
+  assert.deepEqual([statusWith(['alone'], ['paired']), statusWith([], [])], ['pass', 'pass']);
+});
+
 const source = (text: string) => ({ kind: 'source', text }) as const;
 const scenario: Scenario = { id: 'x', name: 'x', a: source('Shop.buy(id)'), b: source('Shop.buy(id)') };
 const names = { a: 'Shop.buy/1', b: 'Shop.buy/1' };
