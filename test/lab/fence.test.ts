@@ -182,6 +182,23 @@ describe('the default fence', () => {
   test('on nodes', (t) => checkDefaultFence(t, labEnv.PATH));
   test('on nodes of a recent Elixir', { skip: skipRecent }, (t) => checkDefaultFence(t, recentPath));
 
+  test('in the test environment, an ignored host of this machine is blocked too, except for the ports of the nodes', async (t) => {
+    const { env, effects } = await setUpExternalServices(t, { MIX_ENV: 'test' });
+    const socket = path.join(env.OUTSIDE, 'socket');
+    const open = createServer().listen(path.join(temporaryDirectory(), 'open'));
+    t.after(() => open.close());
+    const project = writeProject(shop(['routes'], 'Depot'));
+    const lab = await openTestLab(project, { env, ignoreHosts: ['localhost', socket] });
+    t.after(() => lab.close());
+    const [a, b] = (await lab.boot(2)) as [LabNode, LabNode];
+    const connect = (address: string) => b.eval(`with {:ok, _} <- :gen_tcp.connect(${address}, []), do: :ok`);
+    assert.equal(await connect(`{127, 0, 0, 1}, ${env.HOOK}`), '{:error, :eacces}');
+    assert.equal(await connect(`{:local, "${socket}"}, 0`), '{:error, :eacces}');
+    assert.equal(await connect(`{:local, "${open.address()}"}, 0`), ':ok');
+    assert.equal(await connect(`{127, 0, 0, 1}, ${await a.eval('Routes.listen()')}`), ':ok');
+    assert.deepEqual(effects(), []);
+  });
+
   test('even with --offline, mix test reaches this machine and runs programs, but changes no outside file', async (t) => {
     const { env, effects } = await setUpExternalServices(t, { TMPDIR: temporaryDirectory() });
     const body = `Routes.files(); Routes.read_files(); File.write!(Path.join(System.tmp_dir!(), "left"), "")`;

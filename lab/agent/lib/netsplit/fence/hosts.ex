@@ -23,7 +23,8 @@ defmodule Netsplit.Fence.Hosts do
     cond do
       allowed?(address) or name_server?(address) -> :open
       not local?(address) -> :blocked
-      machine_open?() or Listeners.in_lab?(type, address) -> :open
+      settings().isMachineOpen and not ignored?(address) -> :open
+      Listeners.in_lab?(type, address) -> :open
       Listeners.vacant?(type, address) -> :closed
       # A node may have begun to listen since the first look.
       Listeners.in_lab?(type, address) -> :open
@@ -31,8 +32,9 @@ defmodule Netsplit.Fence.Hosts do
     end
   end
 
+  @doc "Whether every address of this machine is certainly open. An ignored host may be one of them."
   @spec machine_open?() :: boolean
-  def machine_open?, do: settings().isMachineOpen
+  def machine_open?, do: settings().isMachineOpen and settings().ignored == []
 
   @spec any_allowed?() :: boolean
   def any_allowed?, do: settings().allowed != []
