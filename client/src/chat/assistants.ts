@@ -1,6 +1,7 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
 import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../../../core/lab/variables';
+import { listOf } from '../lab/settings';
 import { allowRunSetting, mayAssistantsRun } from './run-consent';
 
 const followedSettings = [
@@ -18,11 +19,12 @@ function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly
   const settings = workspace.getConfiguration('netsplit', folder);
   const [race, drill] = ['race.env', 'drill.env'].map((name) => variablesOf(settings.get(name)));
   // No dialog shows these runs' settings, and a clone or the assistant may have written the workspace's.
-  const allowed = settings.inspect<string[]>('lab.allowHosts')?.globalValue ?? [];
-  const ignored = settings.get<string[]>('lab.ignoreHosts', []);
+  const allowed = listOf(settings.inspect('lab.allowHosts')?.globalValue);
+  const ignored = listOf(settings.get('lab.ignoreHosts'));
+  const isOffline = settings.inspect('lab.offline')?.globalValue || settings.get('lab.offline');
   const hosts = [...allowed.map((host) => `--allow-host=${host}`), ...ignored.map((host) => `--ignore-host=${host}`)];
   return {
-    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : []), ...hosts],
+    flags: ['--allow-run', ...(isOffline ? ['--offline'] : []), ...hosts],
     variables: { [mcpVariablesName]: JSON.stringify({ race, drill }) },
   };
 }

@@ -8,6 +8,9 @@ export interface Settings {
   readonly described: readonly string[];
 }
 
+/** The values of a setting that is meant to be a list. A single value counts as a list of one. */
+export const listOf = (value: unknown): readonly string[] => [value ?? []].flat().map(String);
+
 function includesFlag(args: readonly string[], flag: string): boolean {
   return args.some((each) => each === flag || each.startsWith(`${flag}=`));
 }
@@ -17,7 +20,7 @@ function includesFlag(args: readonly string[], flag: string): boolean {
  * that is a list.
  */
 export function settingsOf(tool: RunKind, read: (setting: string) => unknown): Settings {
-  const valuesOf = (setting: string) => [read(setting) ?? []].flat().map(String);
+  const valuesOf = (setting: string) => listOf(read(setting));
   const own = valuesOf(`${tool}.arguments`);
   const set = Object.entries(flagEquivalents[tool]).flatMap(([name, { setting }]) => {
     const value = setting && read(setting);

@@ -32,12 +32,14 @@ suite('Assistants', () => {
     const hasRace = () => lm.tools.some(({ name }) => name.startsWith('mcp_netsplit') && name.endsWith('_race'));
     const allow = async (value: true | undefined, target: ConfigurationTarget) =>
       workspace.getConfiguration().update('netsplit.mcp.allowRun', value, target);
-    const setHosts = async (user?: string[], ofWorkspace?: string[]) => {
-      await workspace.getConfiguration().update('netsplit.lab.allowHosts', user, ConfigurationTarget.Global);
-      await workspace.getConfiguration().update('netsplit.lab.allowHosts', ofWorkspace, ConfigurationTarget.Workspace);
+    const set = async (name: string, user?: unknown, ofWorkspace?: unknown) => {
+      await workspace.getConfiguration('netsplit.lab').update(name, user, ConfigurationTarget.Global);
+      await workspace.getConfiguration('netsplit.lab').update(name, ofWorkspace, ConfigurationTarget.Workspace);
     };
     assert.ok(!hasRace());
-    await setHosts(['user.invalid'], ['workspace.invalid']);
+    await set('allowHosts', ['user.invalid'], ['workspace.invalid']);
+    await set('ignoreHosts', undefined, 'no-list.invalid');
+    await set('offline', true, false);
     await assert.rejects(allow(true, ConfigurationTarget.Workspace), /only into User settings/);
     await allow(true, ConfigurationTarget.Global);
     try {
@@ -50,10 +52,13 @@ suite('Assistants', () => {
         'the tool race',
       );
       const words = serverProcesses(process.pid).flatMap(commandOf);
-      assert.deepEqual([...new Set(words.filter((word) => word.startsWith('--allow-host')))], ['--allow-host=user.invalid']);
+      assert.deepEqual(
+        [...new Set(words.filter((word) => /^--(?:allow-host|ignore-host|offline)/.test(word)))],
+        ['--offline', '--allow-host=user.invalid', '--ignore-host=no-list.invalid'],
+      );
     } finally {
       await allow(undefined, ConfigurationTarget.Global);
-      await setHosts();
+      for (const name of ['allowHosts', 'ignoreHosts', 'offline']) await set(name);
     }
   });
 });
