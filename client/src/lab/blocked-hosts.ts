@@ -2,6 +2,7 @@
 import { ConfigurationTarget, type Uri, window, workspace } from 'vscode';
 import { joinWithAnd } from '../../../core/text/words';
 import type { BlockedHost } from './cli';
+import { listOf } from './settings';
 
 const settingOfButton: Readonly<Record<string, string>> = {
   'Allow and Run Again': 'lab.allowHosts',
@@ -23,6 +24,9 @@ export async function offerHosts(root: Uri, events: readonly BlockedHost[], runA
   const chosen = hosts.length === 1 ? hosts : await window.showQuickPick(hosts, { title: button, canPickMany: true });
   if (!chosen?.length) return;
   const settings = workspace.getConfiguration('netsplit', root);
-  await settings.update(setting, [...new Set([...settings.get<string[]>(setting, []), ...chosen])], ConfigurationTarget.WorkspaceFolder);
+  // The folder's settings may be committed, so the hosts of the user settings stay out of them.
+  const present = settings.inspect(setting);
+  const all = [...listOf(present?.workspaceFolderValue ?? present?.workspaceValue), ...chosen];
+  await settings.update(setting, [...new Set(all)], ConfigurationTarget.WorkspaceFolder);
   await runAgain();
 }
