@@ -366,6 +366,7 @@ test('interactive decide asks before it replaces a decision with other answers',
     assert.equal(status, 0, seen);
     assert.match(seen, /7 nodes → Not known[\s\S]*Replace it\?/);
     assert.equal(read(cwd, 'project-learnings.md') === saved, reply === '\r');
+    assert.equal(read(cwd, 'stdout').startsWith('Decision: '), reply === '\r');
   }
 });
 

@@ -106,12 +106,12 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const design = given?.design;
   noteInputProblems(design, reports, host);
   if (directory !== undefined) rejectOptionsWithoutCode(reports);
-  if (knowledgeBase) await saveDecisions(knowledgeBase, [first, ...others], given, project, host);
+  const isSaved = knowledgeBase !== undefined && (await saveDecisions(knowledgeBase, [first, ...others], given, project, host));
   const format = chosenFormat ?? defaultFormatFor(given);
   const isBrief = format === 'text' && directory !== undefined;
-  if (chosenFormat || !knowledgeBase)
+  if (chosenFormat || !isSaved)
     host.stdout.write(isBrief ? renderBriefs(reports, host) : renderReports([first, ...others], design, format, host));
-  if (format === 'text' && (chosenFormat || !knowledgeBase) && directory === undefined) printRequirements(reports, host);
+  if (format === 'text' && (chosenFormat || !isSaved) && directory === undefined) printRequirements(reports, host);
   if (given && !knowledgeBase) noteOpenQuestions(reports, design, host);
   noteIrrelevantAnswers(given, set, host);
   const isCountGiven = set.nodes !== undefined || given?.situations.every(({ nodes }) => nodes !== undefined);
@@ -174,26 +174,31 @@ function rejectOptionsWithoutCode(reports: readonly Report[]): void {
     throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
 }
 
-/** After its questions, the wizard asks before it replaces a decision. With the answers on the command line, `--write` is the consent. */
+/**
+ * After its questions, the wizard asks before it replaces a decision, and returns false if the user declines. With the answers on the
+ * command line, `--write` is the consent.
+ */
 async function saveDecisions(
   knowledgeBase: KnowledgeBase,
   [first, ...others]: Reports,
   given: GivenAnswers | undefined,
   project: ProjectFacts,
   host: Host,
-): Promise<void> {
+): Promise<boolean> {
   const text = knowledgeBase.read();
   const { section, replaced, changed } = given?.design ? planSaveAll([first, ...others], text) : planSaveOne(first, text, project);
   if (!given && replaced.length + changed.length > 0) {
     const saved = [...replaced, ...changed].join('\n');
     host.note(printableLines(`${knowledgeBase.shown} has another decision for “${titleOf(first.decision.situation)}”.\n${saved}`));
-    if (await confirm('Replace it?', host)) knowledgeBase.write(section);
+    const isConfirmed = await confirm('Replace it?', host);
+    if (isConfirmed) knowledgeBase.write(section);
     else host.note('the decision was not saved. To save it beside the other one, give it a `--name`.');
-    return;
+    return isConfirmed;
   }
   knowledgeBase.write(section);
   if (changed.length > 0) host.note(`the saved answers were replaced. ${changed.join(' ')}`);
   for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
+  return true;
 }
 
 function noteOpenQuestions(reports: readonly Report[], design: Format1 | undefined, host: Host): void {
