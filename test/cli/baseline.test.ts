@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { cleanSource, directory, elapsedSource, netsplit, read, write } from './netsplit';
@@ -121,6 +122,20 @@ test('the baseline of .netsplit.json applies unless a flag overrides it', async 
   assert.match((await check()).stderr, /is not valid: it is not JSON/);
   write(cwd, { '.netsplit.json': configWithBaseline('/baseline.json') });
   assert.match((await check()).stderr, /\.netsplit\.json:1:13: `baseline` must be/);
+});
+
+test('--write-baseline keeps the entries of files that the run did not check, unless they are deleted', async (t) => {
+  const cwd = directory(t, { 'a/lib/a.ex': elapsedSource, 'b/lib/b.ex': elapsedSource, 'c/lib/c.ex': elapsedSource });
+  const pathsAfter = async (folder: string, ...paths: string[]) => {
+    await netsplit(['check', ...paths, '--write-baseline', path.join(cwd, name)], { cwd: path.join(cwd, folder) });
+    return JSON.parse(read(cwd, name)).findings.map((entry: { path: string }) => entry.path);
+  };
+  await pathsAfter('.');
+  assert.deepEqual(await pathsAfter('.', 'c'), ['a/lib/a.ex', 'b/lib/b.ex', 'c/lib/c.ex']);
+  write(cwd, { 'a/lib/a.ex': cleanSource });
+  assert.deepEqual(await pathsAfter('a'), ['b/lib/b.ex', 'c/lib/c.ex']);
+  rmSync(path.join(cwd, 'b'), { recursive: true });
+  assert.deepEqual(await pathsAfter('a'), ['c/lib/c.ex']);
 });
 
 test('each file has the baseline of its nearest configuration', async (t) => {

@@ -59,6 +59,8 @@ test('each kind of drill replaces only its own entries of a baseline', async (t)
   const nothing = { root, failures: [], stores: [passed], tests, notes: [] };
   await inProcess(labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(nothing, ...given) }), flags, root);
   assert.match(read(root, 'known.json'), /drill-state-on-one-node/);
+  await report(root, nothing, '--shard=1/2', ...flags);
+  assert.match(read(root, 'known.json'), /drill-state-on-one-node/);
   await report(root, nothing, ...flags);
   assert.doesNotMatch(read(root, 'known.json'), /drill-state-on-one-node/);
 });

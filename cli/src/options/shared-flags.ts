@@ -28,7 +28,7 @@ export const sharedFlags = (formats: readonly string[], format: string, failOn =
   'no-baseline': { help: 'also report the findings in the baseline of .netsplit.json' },
   'write-baseline': {
     value: 'PATH',
-    help: 'write all findings to this file instead of reporting them;\nthe entries of the other commands stay',
+    help: 'write all findings to this file instead of reporting them;\nthe entries that this run does not cover stay',
   },
   'fail-on': {
     value: 'SEVERITY',

@@ -25,8 +25,8 @@ export function applyOrWriteBaseline(
   host: Host,
 ): BaselineComparison {
   if (options.writeBaseline !== undefined) {
-    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options.command);
-    const others = kept > 0 ? ` Kept ${countWithNoun(kept, 'finding')} of other commands.` : '';
+    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options);
+    const others = kept > 0 ? ` Kept ${countWithNoun(kept, 'finding')} that this run did not cover.` : '';
     host.note(`${countWithNoun(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
     return { findings: { ...findings, results }, known, gone: new Map() };

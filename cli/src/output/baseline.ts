@@ -1,5 +1,6 @@
 /** Baselines: the findings that a project knows of already, in a file, so that only new ones are reported. */
 
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { sharedFaultOf } from '../../../core/lint/causes';
@@ -20,11 +21,12 @@ import {
 import type { Workspace } from '../../../core/workspace/workspace';
 import { writeFile } from '../../../host/atomic-write';
 import { readRegularFile, withForwardSlashes } from '../../../host/disk';
+import { isWithin } from '../../../host/paths';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
 import { outputNameByFlag, writeOrFail } from '../options/output-paths';
-import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options/rule-commands';
+import { commandOfRule, runKindOfRule, runKinds } from '../options/rule-commands';
 import type { ReportOptions } from './destinations';
 import { type Findings, findingsOf, severities } from './report';
 
@@ -84,21 +86,29 @@ function readBaseline(given: string, cwd: string): Baseline | BrokenBaseline {
 }
 
 /**
- * Replaces the baseline's entries for `command` with these findings. Returns how many were written, and how many entries of other commands
- * were kept.
+ * Writes these findings to the baseline. They replace the entries of `command` in the `covered` paths, and in deleted files. Returns how
+ * many were written, and how many other entries were kept.
  */
 export function writeBaseline(
   given: string,
   cwd: string,
   all: Findings,
-  command: RunKind,
+  { command, covered }: Pick<ReportOptions, 'command' | 'covered'>,
 ): { readonly written: number; readonly kept: number } {
   const file = absolutePathOf(given, cwd);
   const own = entriesOf(all, file, cwd);
   const before = readBaseline(given, cwd);
   const existing = 'entries' in before ? [...before.entries.values()] : [];
+  const found = new Set(own.map(({ fingerprint }) => fingerprint));
+  const isReplaced = (entry: BaselineEntry) => {
+    const place = path.resolve(path.dirname(file), entry.path);
+    return found.has(entry.fingerprint) || covered.some((each) => isWithin(each, place)) || !existsSync(place);
+  };
   // Grouped by command, so that the file does not depend on which one ran last.
-  const findings = runKinds.flatMap((each) => (each === command ? own : existing.filter(({ rule }) => runKindOfRule(rule) === each)));
+  const findings = runKinds.flatMap((each) => {
+    const old = existing.filter(({ rule }) => runKindOfRule(rule) === each);
+    return each === command ? [...old.filter((entry) => !isReplaced(entry)), ...own] : old;
+  });
   const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
   writeOrFail(outputNameByFlag['write-baseline'], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
   return { written: own.length, kept: findings.length - own.length };

@@ -19,6 +19,8 @@ export interface ReportOptions {
   /** Whether to ignore the baseline that the configuration names. */
   readonly ignoresBaseline: boolean;
   readonly writeBaseline: string | undefined;
+  /** The files and folders, as absolute paths, in which the run looks for all findings. Empty if flags select a part of the run. */
+  readonly covered: readonly string[];
   readonly failOn: Severity | 'never';
 }
 
@@ -46,8 +48,14 @@ export function readReportOptions(
     baseline: parsed.value('baseline'),
     ignoresBaseline: parsed.has('no-baseline') || parsed.has('write-baseline'),
     writeBaseline: parsed.value('write-baseline'),
+    covered: coveredPaths(parsed).map((given) => path.resolve(host.cwd, given)),
     failOn: choiceOf(parsed, 'fail-on', [...severities, 'never'], failOn),
   };
+}
+
+function coveredPaths({ has, positionals, value }: ParsedArguments): readonly string[] {
+  if (['shard', 'changed-since', 'call', 'scenario', 'finding'].some(has)) return [];
+  return positionals.length > 0 ? positionals : [value('project') ?? '.'];
 }
 
 /** Writes the files of `--output-file`. */

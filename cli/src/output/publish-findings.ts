@@ -67,8 +67,10 @@ export function openReporter(
   const reporting = readReportOptions(parsed, host, command, failOn);
   const givenBaseline = baselineOfFlags(reporting, host.cwd);
   const preview: Reporter['preview'] = ({ findings, baselineOf, fold = (all) => all, problems = [] }) => {
+    // A scenario that could not be judged may still have its finding.
+    const covered = problems.length > 0 ? [] : reporting.covered;
     // Pass no linted files: a run sees only its own scenarios or logs, so it cannot conclude that a baseline entry is stale.
-    const compared = applyOrWriteBaseline(findings, new Map(), [], reporting, baselineOf, host);
+    const compared = applyOrWriteBaseline(findings, new Map(), [], { ...reporting, covered }, baselineOf, host);
     const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
     return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
   };
