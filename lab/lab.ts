@@ -17,7 +17,7 @@ import type { Environment } from './nodes/child';
 import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence, type FenceOptions } from './nodes/fence';
-import { parseHost } from './nodes/hosts';
+import { type HostPattern, parseHost } from './nodes/hosts';
 import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
@@ -227,6 +227,10 @@ export class Lab {
   /** A temporary directory that `close` removes. */
   get directory(): string {
     return this.run.directory;
+  }
+
+  get allowedHosts(): readonly HostPattern[] {
+    return this.run.hosts.allowed;
   }
 
   /** Creates a directory to use as a VM's `TMPDIR`. */

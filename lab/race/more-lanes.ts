@@ -23,7 +23,7 @@ export async function addLanes(
   { env, progress }: LabOptions,
 ): Promise<void> {
   if (laneCount(scenarios, thisMachine()) === 1) return;
-  const shared = sharedStoreOf(lab.project, env, true);
+  const shared = sharedStoreOf(lab, env, true);
   if (shared) return progress?.(`Running one scenario at a time, because more would share ${shared}`);
   await runner.start();
   const count = laneCount(scenarios, thisMachine(), await lab.connections());

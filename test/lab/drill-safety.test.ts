@@ -148,8 +148,9 @@ describe('cleanup after an interrupted drill', { concurrency: 3 }, () => {
         const databases = () => Number(psql(postgres, 'postgres', `SELECT count(*) FROM pg_database WHERE datdba = '${user}'::regrole`));
         const { server, port } = await listen((socket) => socket.resume());
         const DATABASE_URL = `ecto://${user}:secret@127.0.0.1:${postgres.env.PGPORT}/sentinel`;
-        const env = { DATABASE_URL, TMPDIR: temporaryDirectory(), STAGE: stage, STAGE_PORT: String(port) };
-        const { child, ended } = startDrill(root, [...args, `--allow-host=127.0.0.1:${port}`, '--nodes', '2', '--format', 'events'], env);
+        // `test` opens the port. With `--allow-host`, the control run would end before the cluster starts.
+        const env = { DATABASE_URL, MIX_ENV: 'test', TMPDIR: temporaryDirectory(), STAGE: stage, STAGE_PORT: String(port) };
+        const { child, ended } = startDrill(root, [...args, '--nodes', '2', '--format', 'events'], env);
         t.after(() => [server.close(), child.kill('SIGKILL')]);
         const reached = new Promise<void>((resolve) => {
           server.once('connection', () => resolve());
@@ -174,7 +175,7 @@ describe('cleanup after an interrupted drill', { concurrency: 3 }, () => {
           .trim()
           .split('\n')
           .map((line) => JSON.parse(line));
-        assert.match(events[0].text, /MIX_ENV=dev/);
+        assert.match(events[0].text, /MIX_ENV=test/);
         const { type, stopped, findings } = events.at(-1);
         assert.deepEqual({ status, type, stopped, findings }, { status: 2, type: 'report', stopped: 'interrupted', findings: [] });
       });

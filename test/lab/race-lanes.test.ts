@@ -91,6 +91,8 @@ test('--serial, --nodes=1 or a shared external store disables parallel scenarios
   const shared = await race(/planned/, ['--time-budget', '1ms'], { UPLOADS: temporaryDirectory() });
   assert.match(shared.stdout, /Running one scenario at a time, because more would share the location in UPLOADS/);
   assert.doesNotMatch(shared.stdout, /Running up to/);
+  const allowed = await race(/planned/, ['--time-budget', '1ms', '--allow-host', 'search.invalid']);
+  assert.match(allowed.stdout, /Running one scenario at a time, because more would share the allowed host search\.invalid/);
 });
 
 test('Ctrl-C while the second node pair starts leaves no database or directory', { skip }, async () => {

@@ -35,6 +35,7 @@ test("a drill's report, timeline and history mask it", async () => {
   const outputs = ['--html', 't.html', '--history', 't.json', '--output-file', 'json:r.json'];
   const { status, stdout, stderr } = await startDrill(root, ['a.drill.exs', ...outputs], env).ended;
   assert.equal(status, 1, stdout + stderr);
+  assert.match(stderr, /MIX_ENV=dev/);
   assert.match(stdout, /left on a: "\*\*\*\d"/);
   for (const text of [stdout + stderr, ...['t.html', 't.json', 'r.json'].map((file) => readFileSync(path.join(root, file), 'utf8'))])
     assertMasked(text);

@@ -34,7 +34,7 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
     settle: { ms: slowest?.recoversInMs ?? defaultSettleMs, because: slowest?.name ?? 'the default' },
     warmUpMs: Math.max(0, ...packages.map(({ warmsUpInMs = 0 }) => warmsUpInMs)),
     bootGapMs: Math.max(200, ...packages.map(({ bootsApartMs = 0 }) => bootsApartMs)),
-    shared: sharedStoreOf(lab.project, env, lab.template !== undefined, sources) ?? (serial ? 'a store, as --serial says' : undefined),
+    shared: sharedStoreOf(lab, env, lab.template !== undefined, sources) ?? (serial ? 'a store, as --serial says' : undefined),
     hasDatabase: lab.template !== undefined,
     releaseTickMs: releaseTickMs(lab.project.root),
     hasFixedNames:
