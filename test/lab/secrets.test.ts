@@ -1,6 +1,6 @@
 /** The value of a secret environment variable reaches no output of the lab. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { mixExs, writeProject } from '../support/lab';
@@ -12,7 +12,12 @@ const root = writeProject({
   'lib/shop.ex': `defmodule Shop do
   def start(_, _) do
     if System.get_env("BROKEN"), do: raise("cannot sign in with #{account()}")
-    Agent.start_link(fn -> :ok end)
+    Agent.start_link(fn -> 0 end, name: Shop)
+  end
+
+  def count(_token) do
+    count = Agent.get(Shop, & &1)
+    Agent.update(Shop, fn _ -> count + 1 end)
   end
 
   def account, do: System.fetch_env!("SMS_AUTH_TOKEN")
@@ -46,4 +51,12 @@ test('the error of a failed boot masks it, also as an event', async () => {
     .ended;
   assert.equal(status, 2);
   for (const text of [stdout, stderr]) assertMasked(text);
+});
+
+test('race --save writes no file that holds it', async () => {
+  const calls = ['--call', `Shop.count("${env.SMS_AUTH_TOKEN}")`, '--observe', 'Agent.get(Shop, & &1)'];
+  const { status, stdout, stderr } = await startRace(root, [...calls, '--nodes', '1', '--no-crashes', '--save'], env).ended;
+  assert.equal(status, 1, stdout + stderr);
+  assert.match(stderr, /not saved, because the file would hold the value of a secret/);
+  assert.ok(!existsSync(path.join(root, 'test/netsplit')));
 });
