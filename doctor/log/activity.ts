@@ -15,7 +15,7 @@ export interface Pause {
 
 export interface Activity {
   record(source: string, time: number): void;
-  /** Returns the pause between the source's lines around a time of day. If the log covers several days, returns the longest. */
+  /** Returns the pause between the source's lines around a time. If a log without dates covers several days, returns the longest. */
   pauseAt(source: string, time: number | undefined): Pause | undefined;
 }
 

@@ -41,7 +41,7 @@ export interface LogMatch {
   readonly line: number;
   readonly lastLine: number;
   readonly count: number;
-  /** The times of the first and last occurrence in seconds since midnight, if logged. */
+  /** The times of the first and last occurrence as `timeOf` returns them, if logged. */
   readonly time: number | undefined;
   readonly lastTime: number | undefined;
   /** The position of the last occurrence among all matches. Line numbers are not enough: a JSON record may hold several matches. */

@@ -1,20 +1,27 @@
-/** Parses a log line's time of day. Dates and zones are ignored, so two times are assumed to be under 12 hours apart. */
+/** Parses a log line's time. Zones are ignored. Without ISO dates, two times are assumed to be under 12 hours apart. */
 
 const secondsPerDay = 86_400;
 
 /** Matches `HH:MM:SS` with an optional fraction, but not inside an IPv6 address. */
 const clockTime = /(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d{1,9}))?(?![\d:a-f])/;
 
-/** Returns the line's time in seconds since midnight. */
+const dateBeforeTime = /^(2\d{3})-(\d\d)-(\d\d)[T ]$/;
+
+/** Returns the line's time in seconds since 1970 if it has an ISO date, or else since midnight. */
 export function timeOf(line: string): number | undefined {
   const match = clockTime.exec(line.slice(0, 400));
-  return match ? Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`) : undefined;
+  if (!match) return undefined;
+  const date = dateBeforeTime.exec(line.slice(Math.max(0, match.index - 11), match.index));
+  const midnight = date ? Date.UTC(Number(date[1]), Number(date[2]) - 1, Number(date[3])) / 1000 : 0;
+  return midnight + Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`);
 }
 
 /**
- * Returns the seconds from `from` to `to`, between -12 and +12 hours. Returns `NaN`, which fails every comparison, if either time is
- * unknown.
+ * Returns the seconds from `from` to `to`: between -12 and +12 hours, unless both have a date. Returns `NaN`, which fails every
+ * comparison, if either time is unknown.
  */
 export function elapsed(from: number | undefined, to: number | undefined): number {
-  return from === undefined || to === undefined ? Number.NaN : ((to - from + 1.5 * secondsPerDay) % secondsPerDay) - secondsPerDay / 2;
+  if (from === undefined || to === undefined) return Number.NaN;
+  if (from >= secondsPerDay && to >= secondsPerDay) return to - from;
+  return (((to % secondsPerDay) - (from % secondsPerDay) + 1.5 * secondsPerDay) % secondsPerDay) - secondsPerDay / 2;
 }

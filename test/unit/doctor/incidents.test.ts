@@ -155,6 +155,14 @@ test('an application exit is the only cause, names its node, and cites no connec
   }
 });
 
+test('a connection on an earlier day does not end a failure, whatever its time of day', () => {
+  const missed = 'a | 2027-01-05T10:00:00.000Z [libcluster:x] unable to connect to :"b@10.0.0.2"\n'.repeat(5);
+  const hasCause = (time: string) => idsOf(diagnoseText(`b | ${time} [libcluster:x] connected to :"a@10.0.0.1"\n${missed}`)).length > 0;
+  assert.equal(hasCause('2027-01-04 10:05:00.000'), true);
+  assert.equal(hasCause('2027-01-05 10:05:00.000'), false);
+  assert.equal(hasCause('10:05:00.000'), false);
+});
+
 test('SIGTERM is a cause only while peers fail to connect to the node', () => {
   const joined = 'b | 10:00:00.000 [libcluster:x] connected to :"a@10.0.0.1"\n';
   const stop = 'b | 10:01:00.000 SIGTERM received - shutting down\nb | 10:01:00.100 Application logger exited: :stopped\n';
