@@ -68,9 +68,15 @@ defmodule MyApp.Thing.Group do
     on_leader(group, attempts * @attempt, fn leader, upgraded? ->
       # An earlier try may still arrive, and must then get the same reply.
       retry? = :atomics.add_get(tries, 1, 1) > 1
-      submit(leader, upgraded?, if(retry?, do: remembered(id), else: id), command)
+      result = submit(leader, upgraded?, if(retry?, do: remembered(id), else: id), command)
+      if retry? and forgotten?(result), do: {:ok, {:error, :unknown}}, else: result
     end)
   end
+
+  # The group does not remember a command that raised, so an earlier try can still apply.
+  @spec forgotten?(term) :: boolean
+  defp forgotten?({:ok, {:error, {:invalid_command, _reason}}}), do: true
+  defp forgotten?(result), do: result == {:ok, {:error, :unknown_command}}
 
   defp remembered(id), do: with({Machine, :repeatable, unique} <- id, do: unique)
 

@@ -7,7 +7,9 @@ drill "an order that was told :sold_out holds no stock" do
     on(:a, Stock.Raft.form(), timeout: "60s")
     wait_until(on(:a, lead(), timeout: "20s"))
     wait_until(on(:a, Stock.reserve(0, :seat, 1), timeout: "20s") == {:error, :sold_out})
-    assert on(:a, refuse_retry(), timeout: "30s") == {:error, :sold_out}
+    # The group forgets this refusal, so it does not settle the first try.
+    assert on(:a, refuse_retry(Stock.Raft, :command, [2, :missing]), timeout: "30s") == {:error, :unknown}
+    assert on(:a, refuse_retry(Stock, :reserve, [1, :seat, 1]), timeout: "30s") == {:error, :sold_out}
     wait_until(on(:a, Stock.deliver("first", :seat, 1), timeout: "20s") == :ok)
 
     wait_until(on(:a, lead() and send_first_try(), timeout: "20s"))
@@ -26,10 +28,10 @@ def lead do
 end
 
 # Takes the first try from the leader's mailbox, as if a link held it, and keeps it for later.
-def refuse_retry do
+def refuse_retry(module, function, arguments) do
   :erlang.trace_pattern({:ra, :aux_command, 2}, true, [:local])
   :sys.suspend(:stock)
-  order = Task.async(fn -> receive do: (:go -> Stock.reserve(1, :seat, 1)) end)
+  order = Task.async(fn -> receive do: (:go -> apply(module, function, arguments)) end)
   :erlang.trace(order.pid, true, [:call, :set_on_spawn])
   send(order.pid, :go)
   receive do: ({:trace, _pid, :call, {:ra, :aux_command, [_leader, try]}} -> :persistent_term.put(:first_try, try))

@@ -43,15 +43,16 @@ defmodule RaftTest do
     Process.flag(:trap_exit, true)
     member = Process.whereis(:stock)
     assert Stock.Raft.query(:missing, []) == {:error, {:invalid_query, UndefinedFunctionError}}
-    assert Stock.Raft.command(1, :missing) == {:error, :unknown_command}
-
-    assert Stock.Raft.command(1, {:deliver, :pin, "1"}) ==
-             {:error, {:invalid_command, ArithmeticError}}
-
-    assert Stock.Raft.command(1, :exit) == {:error, {:invalid_command, :exit}}
+    assert refusal(:missing) == {:error, :unknown_command}
+    assert refusal({:deliver, :pin, "1"}) == {:error, {:invalid_command, ArithmeticError}}
+    assert refusal(:exit) == {:error, {:invalid_command, :exit}}
     assert Process.whereis(:stock) == member
     refute_received _any
   end
+
+  # On a busy machine, the first try can time out.
+  defp refusal(command),
+    do: with({:error, :unknown} <- Stock.Raft.command(1, command), do: refusal(command))
 
   test "a new group limits its closed orders, and keeps no reply for an order" do
     %{data: %{limit: 360_000}, recent: before} = state()
