@@ -54,9 +54,10 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
  */
 function rankOf({ prefix, body }: Snippet, typed: string, { kind }: Scope): number {
   if (prefix === typed) return 0;
-  if (body.length > maxUsualLines) return 5;
+  const isUsual = usualPrefixes.includes(prefix);
+  if (body.length > maxUsualLines && !isUsual) return 5;
   const group = body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 3;
-  return usualPrefixes.includes(prefix) ? group : group + 1;
+  return isUsual ? group : group + 1;
 }
 
 function firstWord(prefix: string): string {

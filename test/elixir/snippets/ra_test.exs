@@ -78,6 +78,12 @@ defmodule Snippets.RaTest do
     assert {:ok, :ok} = store.(b, :command, [servers, "1", {:put, :seat, 1}])
     assert {:ok, 1} = store.(d, :get, [servers, :seat])
 
+    # After a try without a reply, a refusal that the machine forgets is no answer.
+    {:ok, _pid} = call(cluster, b, Agent, :start, [Map, :new, [], [name: :crashes]])
+    nonsense = &store.(b, :command, [[{&1, b} | servers], "3", :nonsense, 1])
+    assert nonsense.(:crashes) == {:unknown, :unknown_command}
+    assert nonsense.(:not_running) == {:ok, {:error, :unknown_command}}
+
     :ok = call(cluster, d, Application, :stop, [:ra])
     assert {:error, {:node_not_ready, _}} = store.(a, :add_member, [servers, d])
     assert :ok = store.(a, :add_member, [servers, b])

@@ -129,7 +129,8 @@ test('a child specification gets a comma only before another child', () => {
 
 test('the usual snippet comes first, and long ones come last', () => {
   assert.equal(offered('libcluster-', config)[0], 'libcluster-topology');
-  const isLong = offered('ra-').map((prefix) => snippet(prefix).body.length > 250);
+  const [, ...others] = offered('ra-');
+  const isLong = others.map((prefix) => snippet(prefix).body.length > 250);
   assert.equal(isLong.indexOf(true), isLong.lastIndexOf(false) + 1);
 });
 
