@@ -2,6 +2,7 @@
 
 export { setSecretValues } from '../core/text/mask-values';
 export { drill, drillMixEnv } from './drill/drill';
+export { judgeEarly } from './drill/judge/early';
 export { judge } from './drill/judge/judge';
 export { htmlOf } from './drill/picture/document';
 export { pictureOf } from './drill/picture/picture';

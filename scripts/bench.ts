@@ -4,7 +4,21 @@ import { existsSync } from 'node:fs';
 import { buildProducts } from './bundling/products';
 import { stop } from './stop';
 
-const names = ['commands', 'compare', 'consistency', 'copy', 'doctor', 'drill', 'editor', 'planted', 'race', 'raft', 'two-nodes', 'verify'];
+const names = [
+  'commands',
+  'compare',
+  'consistency',
+  'copy',
+  'doctor',
+  'drill',
+  'editor',
+  'first-failure',
+  'planted',
+  'race',
+  'raft',
+  'two-nodes',
+  'verify',
+];
 
 const args = process.argv.slice(2);
 const name = names.find((each) => each === args[0]);

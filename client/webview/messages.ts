@@ -45,6 +45,13 @@ export interface RunStatus {
   readonly text: string;
   readonly state: 'running' | 'cancelling' | 'ended';
   readonly verification?: Verification;
+  readonly early?: readonly EarlyLine[];
+}
+
+/** The result of a scenario, or advice, while a drill goes on. */
+export interface EarlyLine {
+  readonly text: string;
+  readonly isFailure?: boolean;
 }
 
 /** The result of *Verify my fix*. */

@@ -1,6 +1,6 @@
 /** The status of a race or drill: a page of its own, or a notice above a result. */
 import { html, nothing, type TemplateResult } from 'lit';
-import type { RunRequest, RunStatus } from './messages';
+import type { EarlyLine, RunRequest, RunStatus } from './messages';
 import { eyebrow, title } from './parts';
 import { verificationView } from './verification';
 
@@ -22,7 +22,7 @@ export function runStatusNotice(run: RunStatus, ask: SendRequest): TemplateResul
   </aside>`;
 }
 
-function statusView({ text, state, verification }: RunStatus, ask: SendRequest): TemplateResult {
+function statusView({ text, state, verification, early = [] }: RunStatus, ask: SendRequest): TemplateResult {
   const isCancelling = state === 'cancelling';
   const cancel = html`<vscode-button ?disabled=${isCancelling} @click=${() => ask({ type: 'cancel-run' })}>Cancel</vscode-button>`;
   const against = html`<vscode-button @click=${() => ask({ type: 'verify-against' })}>Verify against another commit…</vscode-button>`;
@@ -32,5 +32,12 @@ function statusView({ text, state, verification }: RunStatus, ask: SendRequest):
       ${state === 'ended' ? nothing : cancel}
       ${verification?.verdict === 'not-reproduced' ? against : nothing}
       <vscode-button secondary @click=${() => ask({ type: 'show-output' })}>Show output</vscode-button>
-    </div>`;
+    </div>
+    ${early.length > 0 ? earlyView(early) : nothing}`;
+}
+
+function earlyView(lines: readonly EarlyLine[]): TemplateResult {
+  return html`<div role="log" aria-label="Results so far">
+    ${lines.map(({ text, isFailure }) => html`<p>${isFailure ? html`<strong>${text}</strong>` : text}</p>`)}
+  </div>`;
 }

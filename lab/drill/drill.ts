@@ -1,7 +1,7 @@
 /** The entry point of `netsplit drill`: plans the drills, and runs them in turn or on a shared pool of nodes. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
-import type { DrillHistory } from '../history/drill';
+import type { DrillHistory, ScenarioName, Timeline } from '../history/drill';
 import { checkRef, type Lab, type LabOptions, openLab } from '../lab';
 import { configurationOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
@@ -12,8 +12,9 @@ import { capacityOf } from './planning/capacity';
 import { recordScenarioTime, type Timetable, timeLeft, timeLeftTogether, timetableOf } from './planning/estimate';
 import type { NodePool } from './planning/node-pool';
 import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './planning/outline';
-import type { DrillProgress, DrillRun } from './result';
+import type { DrillProgress, DrillRun, ScenarioSoFar } from './result';
 import { withOldAndNewPlaces } from './run/both-places';
+import { createOverlapWatch } from './run/overlap-watch';
 import { type PlannedDrill, Runner } from './run/runner';
 import { resolveNodeLabel } from './script/nodes';
 import type { DrillSpec } from './spec';
@@ -39,6 +40,8 @@ export interface DrillOptions extends LabOptions {
   /** Called when everything is compiled and planned. The first cluster waits for it. */
   readonly onReady?: ((canOverlap: boolean) => Promise<void>) | undefined;
   onEvent(event: DrillProgress): void;
+  /** Called when a scenario has ended on a cluster, and before that if it has two holders of what an invariant allows only once. */
+  readonly onResult?: ((soFar: ScenarioSoFar) => void) | undefined;
 }
 
 /**
@@ -156,6 +159,12 @@ async function runDrills(
       const left = Math.min(estimate, budgetMs - (now - began));
       onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
     };
+    const maskedHistory = (): DrillHistory => {
+      const placed = planned.previous ? withOldAndNewPlaces(history, planned.previous.placeOf) : history;
+      return runner.secrets.hideIn({ ...placed, notes: [...history.notes, ...lab.notices] });
+    };
+    const onResult = (timeline: Timeline, scenario: ScenarioName) =>
+      options.onResult?.({ history: maskedHistory(), cluster: history.clusters.indexOf(timeline), scenario });
     const runner: Runner = new Runner(lab, planned, {
       traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
       signal: AbortSignal.any([interruption.signal, budget.signal, (cancellations[index] as AbortController).signal]),
@@ -166,6 +175,7 @@ async function runDrills(
         finished++;
         recordScenarioTime(timetable, name, 'ended', performance.now());
       },
+      onResult,
       onStep(text) {
         step = text;
         showProgress();
@@ -177,9 +187,11 @@ async function runDrills(
       onEvent({ type: 'started', drill: planned.outline });
       // Refresh the estimate periodically, since a step can take many seconds.
       const ticker = setInterval(showProgress, 1000);
+      const watch = options.onResult && setInterval(createOverlapWatch(history, onResult), 500);
       pool?.timetables.add(timetable);
       const running = runner.run().finally(() => {
         clearInterval(ticker);
+        clearInterval(watch);
         pool?.timetables.delete(timetable);
       });
       await running.catch((error) => {
@@ -194,8 +206,7 @@ async function runDrills(
         if (!isOwn) fatal = history.stopped;
       });
     }
-    const placed = planned.previous ? withOldAndNewPlaces(history, planned.previous.placeOf) : history;
-    const masked = runner.secrets.hideIn({ ...placed, notes: [...history.notes, ...lab.notices] });
+    const masked = maskedHistory();
     onEvent({ type: 'finished', history: masked });
     return masked;
   };

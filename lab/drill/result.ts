@@ -93,6 +93,21 @@ export type DrillProgress =
   | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly text: string; readonly remainingMs: number }
   | { readonly type: 'finished'; readonly history: DrillHistory };
 
+/** A scenario on one cluster of a drill that is still running. */
+export interface ScenarioSoFar {
+  readonly history: DrillHistory;
+  /** An index into the history's `clusters`. */
+  readonly cluster: number;
+  readonly scenario: ScenarioName;
+}
+
+/** What is known of a `ScenarioSoFar`. */
+export interface EarlyResult extends Pick<DrillResult, 'failures' | 'caveat'> {
+  readonly outcome: ScenarioOutcome;
+  /** Those of `failures` that the rest of the drill cannot overturn. It can overturn any other result, also a pass. */
+  readonly certain: readonly DrillFailure[];
+}
+
 export interface DrillRun {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;

@@ -19,7 +19,10 @@ export async function measureHovers(application: string): Promise<void> {
   try {
     const { root, sources } = copyOf(application, after);
     const transport = nodeIpcOf(path.resolve('dist/server.js'));
-    const editor = await startEditor({ after: (end) => after(end as () => unknown) }, transport, { folders: [uriOf(root)] });
+    const editor = await startEditor({ after: (end) => after(end as () => unknown) }, transport, {
+      folders: [uriOf(root)],
+      settings: { workspaceDiagnostics: 'open' },
+    });
     const open = async (file: string): Promise<string> => {
       await editor.open(uriOf(root, file), readFileSync(path.join(root, file), 'utf8'));
       return uriOf(root, file);
@@ -29,7 +32,7 @@ export async function measureHovers(application: string): Promise<void> {
     await problems.pull();
     const withFinding = sources.find((file) => problems.all()[uriOf(root, file)]?.length);
     console.log(`${application}, ${sources.length} files, on Node ${process.versions.node}`);
-    // The largest file, a large one, and the largest with an error or a warning.
+    // The largest file, a large one, and the largest with a finding.
     for (const file of new Set([sources[0]!, sources[Math.floor(sources.length / 20)]!, withFinding ?? sources[0]!]))
       await measureIn(
         editor,
@@ -69,7 +72,7 @@ async function measureIn(editor: Editor, uri: string, limit: number | undefined)
     const cpuMsAt = (places: readonly Position[]) =>
       cpuMsOf(requests, (round) => ask(places[Math.floor((round * places.length) / requests)]!));
     reportRatio(`    ${what} / a keystroke`, await cpuMsAt(spread), keystroke, 'ms', limit);
-    // A finding's answer carries its edits, which can be long.
-    if (findings.length > 0) reportRatio(`    ${what} on a finding / a keystroke`, await cpuMsAt(findings), keystroke, 'ms');
+    // The first request on a finding prepares its edits, which counts too.
+    if (findings.length > 0) reportRatio(`    ${what} on a finding / a keystroke`, await cpuMsAt(findings), keystroke, 'ms', limit);
   }
 }

@@ -31,7 +31,12 @@ test('Ctrl-C still writes --history and --html, --render reproduces the report, 
   const first = await interrupted('is cut off', [...flags, ...checks, '--history', 'h.json', '--html', 'h.html', '--save']);
   assert.deepEqual([first.status, first.report.stopped], [2, 'interrupted'], first.stderr);
   const types = new Set(first.events.map(({ type }) => type));
-  assert.deepEqual([...types], ['message', 'planned', 'started', 'progress', 'finished', 'report']);
+  assert.deepEqual([...types], ['message', 'planned', 'started', 'progress', 'result', 'finished', 'report']);
+  const results = first.events.filter(({ type }) => type === 'result');
+  assert.deepEqual(
+    results.map(({ text }) => text),
+    ['boot passed (preliminary)'],
+  );
   assert.equal(first.report.drills[0].scenarios[0].status, 'passed');
   assert.match(read('h.html'), /<\/html>\n$/);
 

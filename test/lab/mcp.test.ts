@@ -88,7 +88,10 @@ test('the drill tool reports progress, then a short result with the steps and wh
   const [, saved = ''] = /^saved (.+)\.$/m.exec(text) ?? assert.fail(text);
   assert.match(readFileSync(path.join(root, 'ledger', saved), 'utf8'), /always.+Node\.alive\?/);
   assertBrief(text);
-  assert.match(messages.join('\n'), /This runs the application in .+Scenario 1 of 1, a is killed/s);
+  assert.match(
+    messages.join('\n'),
+    /This runs the application in .+Scenario 1 of 1, a is killed.+kill failed \(preliminary\): Ledger\.Book/s,
+  );
 });
 
 test("a passing drill with steps reports the calls' return values", async (t) => {

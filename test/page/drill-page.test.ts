@@ -85,6 +85,9 @@ test('a run can be cancelled before and after its first result, and a reload kee
   const cancel = page.getByRole('button', { name: 'Cancel' });
   await tell({ type: 'run-status', run: { title: 'Drills in shop', text: 'Compiling <shop>', state: 'running' } });
   await page.getByRole('status').getByText('Compiling <shop>').waitFor();
+  const early = [{ text: 'boot passed (preliminary)' }, { text: 'cut (a | b c) failed: Two <leaders>', isFailure: true }];
+  await tell({ type: 'run-status', run: { title: 'Drills in shop', text: 'Scenario 3 of 10', state: 'running', early } });
+  await page.getByRole('log').locator('strong').getByText('Two <leaders>').waitFor();
   await Promise.all([asked('cancel-run'), cancel.click()]);
   await tell({ type: 'drill', shown: pageState(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])) });
   await page.locator('figure').waitFor();

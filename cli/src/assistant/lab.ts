@@ -25,7 +25,7 @@ export interface ToolCallContext {
 }
 
 type CommandEvent =
-  | { readonly type: 'message'; readonly text: string }
+  | { readonly type: 'message' | 'result'; readonly text: string }
   | { readonly type: 'blocked' | 'planned' | 'started' | 'finished' }
   | {
       readonly type: 'progress';
@@ -119,7 +119,7 @@ async function readEvents(input: Readable, progress: (message: string) => void):
   let last: CommandEvent | undefined;
   for await (const line of createInterface({ input })) {
     last = JSON.parse(line) as CommandEvent;
-    if (last.type === 'message') progress(last.text);
+    if (last.type === 'message' || last.type === 'result') progress(last.text);
     if (last.type === 'progress' && last.total === 0 && last.text) progress(last.text);
     else if (last.type === 'progress')
       progress(

@@ -1,12 +1,13 @@
 /** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
 
 import { drillScenarios } from '../../../core/lint/drill-scenarios';
-import type { DrillRun } from '../../../lab/drill/result';
+import type { DrillRun, ScenarioSoFar } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FunctionSurvey } from '../../../lab/history/traffic';
 import { askToExplore, describeFunctionsToExplore } from '../drill/consent';
 import { type DraftedDrill, draftOfFinding } from '../drill/draft';
+import { openEarlyResults } from '../drill/early-results';
 import { historyText, readHistory, writeFileForFlag, writeTimelineToCache } from '../drill/files';
 import { firstStopReason, judgeDrill, occurrencesOf, problemsOf, withPossibleCauses } from '../drill/findings';
 import { runFromTests } from '../drill/from-tests/run';
@@ -115,12 +116,14 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
     const untested = untestedFindingNotes([history], candidates ?? [], shown);
     return withPossibleCauses(judgeDrill(draft?.placed(history) ?? history, root, lab), candidates ?? [], root, shown, lab, untested);
   });
+  const early = openEarlyResults(parsed, host, root, labRun);
+  const onResult = early && ((soFar: ScenarioSoFar) => early.show({ ...soFar, history: draft?.placed(soFar.history) ?? soFar.history }));
   const result = await runInLab(parsed, host, root, narration, (options) => {
     const explore = choice && {
       ...choice,
       confirm: (survey: FunctionSurvey) => confirmExploration(survey, parsed, host, root, options.signal),
     };
-    return lab.drill(planner, { ...asked, ...options, explore });
+    return lab.drill(planner, { ...asked, ...options, explore, onResult }).finally(early?.flushed);
   });
   if (parsed.has('explore-list')) return 0;
   return reportDrills(

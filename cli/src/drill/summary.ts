@@ -48,7 +48,7 @@ function drillSummaryLines(judged: JudgedDrill, report: Report, hasOthers: boole
     const what = worst?.headline ?? worst?.message ?? reason?.split('\n')[0] ?? (scenarios.length === 1 ? checked : '');
     return {
       status: status === 'failed' && !worst ? 'known' : status,
-      name: scenario + formatCutSides(history, scenario),
+      name: scenario + formatCutSides(history.clusters, scenario),
       remark: `${timeOf(outcome).padStart(timeWidth)}  ${what}${worst && runs.of > 1 ? ` (${describeFailedRunCount(worst.runs)})` : ''}`,
       notes: status === 'failed' ? [] : notes,
     };
@@ -62,7 +62,7 @@ function drillSummaryLines(judged: JudgedDrill, report: Report, hasOthers: boole
 }
 
 /** Formats the sides of the partition as ` (a | b c)`. Returns '' for scenarios other than `cut` and `kill-in-cut`. */
-function formatCutSides({ clusters }: DrillHistory, scenario: ScenarioName): string {
+export function formatCutSides(clusters: DrillHistory['clusters'], scenario: ScenarioName): string {
   if (scenario !== 'cut' && scenario !== 'kill-in-cut') return '';
   let current: ScenarioName | undefined;
   for (const event of clusters.flatMap(({ events }) => events)) {

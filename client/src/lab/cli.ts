@@ -67,6 +67,8 @@ export type LabEvent<Result extends ScenarioResult, Whole extends Report> =
   | { readonly type: 'planned'; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly id: string }
   | ({ readonly type: 'progress' } & Progress)
+  /** One scenario of a drill that goes on. */
+  | { readonly type: 'result'; readonly id: string; readonly status: string; readonly text: string; readonly notes: readonly string[] }
   | { readonly type: 'finished'; readonly scenario: Result }
   | ({ readonly type: 'report' } & Whole)
   | { readonly type: 'error'; readonly message: string };

@@ -1,6 +1,6 @@
 /** The panel of a race or a drill, which opens beside the code. */
 import { type CancellationTokenSource, type ExtensionContext, ViewColumn, window } from 'vscode';
-import type { RunStatus } from '../../webview/messages';
+import type { EarlyLine, RunStatus } from '../../webview/messages';
 import { createResultPanel, type OnVerdictRequest, type ResultPage, type ResultPanel } from '../ui/result-panel';
 import type { ToolName } from './tools';
 
@@ -14,7 +14,7 @@ export type TrackRun = (run: {
 }) => TrackedRun;
 
 interface TrackedRun {
-  report(progress: string): void;
+  report(progress: string, early?: readonly EarlyLine[]): void;
   /** Ends the run. Shows `summary`, unless the run has already updated the result on the page. */
   end(summary?: string): void;
   /**
@@ -72,7 +72,7 @@ export function createRunPanel<Shown extends { readonly outdated?: string }>(
       panel.setStatus(runs[0]?.status ?? (answer && { ...answer, title: name, state: 'ended' }));
     }
     return {
-      report: (text) => change({ text }),
+      report: (text, early = []) => change({ text, early: [...early] }),
       end: (summary) => end(summary && !run.hasShownResult ? { text: summary } : undefined),
       conclude(answer, onRequest) {
         onVerdictRequest = onRequest;

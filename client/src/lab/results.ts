@@ -1,6 +1,7 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
 import { type CancellationToken, Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
 import type { Place } from '../../../core/picture/types';
+import type { EarlyLine } from '../../webview/messages';
 import type { BlockedHost, LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
 import { resultFor } from './later-run';
@@ -24,6 +25,8 @@ export interface RunEventHandler<Event, Shown> {
     readonly findings: Shown[];
     readonly pages: Shown[];
     readonly blocked: BlockedHost[];
+    /** The lines on the scenarios that have ended so far. */
+    readonly early: EarlyLine[];
     error?: string;
     summary?: string;
   };
@@ -42,7 +45,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   const results = new Map<string, Result>();
   /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
-  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [], blocked: [] };
+  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [], blocked: [], early: [] };
   const originOf = ({ id }: TestItem): ResultOrigin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));
@@ -221,6 +224,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   const isPlanned = (item: TestItem) => [...items.values()].includes(item);
   const hasFinished = (item: TestItem) => [...results.keys()].some((id) => items.get(id) === item);
 
+  let stage = '';
   return {
     outcome,
     handle(event) {
@@ -239,7 +243,12 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
           return item && run.started(item);
         }
         case 'progress':
-          return progress(progressText(event));
+          stage = progressText(event);
+          return progress(stage);
+        case 'result':
+          outcome.early.push({ text: event.text, isFailure: event.status === 'failed' }, ...event.notes.map((text) => ({ text })));
+          write([event.text, ...event.notes].join('\n'), items.get(event.id));
+          return progress(stage);
         case 'finished':
           return finish(event.scenario);
         case 'report':

@@ -1,5 +1,6 @@
 /** Runs the jobs of one tool, keeps the resulting squiggles and pages, and registers the command that opens a page. */
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
+import type { EarlyLine } from '../../webview/messages';
 import type { ConfirmCalls } from '../drill/explore-consent';
 import type { BlockedHost, Invocation, LabCli, Report, ScenarioResult } from './cli';
 import { rewordEventForEditor } from './events';
@@ -23,7 +24,7 @@ export interface JobOutcome {
 }
 
 /** `pages` are those of the results so far. */
-export type ReportProgress = (message: string, pages: readonly ResultOrigin[]) => void;
+export type ReportProgress = (message: string, pages: readonly ResultOrigin[], early?: readonly EarlyLine[]) => void;
 
 export interface Runner extends Disposable {
   run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: ReportProgress): Promise<JobOutcome>;
@@ -69,7 +70,7 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     dispose: () => parts.dispose(),
     track: presenter.track,
     async run(job, settings, run, token, report) {
-      const progress = (message: string): void => report(message, outcome.pages);
+      const progress = (message: string): void => report(message, outcome.pages, outcome.early);
       const { handle, outcome } = createRunEventHandler(presenter, job, run, token, views, progress);
       const invocation = { ...settings, args: mergeJobAndSettingArguments(job.tool, job.args, settings.args) };
       const explores = job.args.includes(exploreFlag);

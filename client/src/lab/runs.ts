@@ -130,10 +130,10 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
           pages.get(kind)?.report('Starting');
           watcher?.report('Starting', []);
           const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[kind].plural }, (progress) =>
-            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message, results) => {
-              progress.report({ message });
-              pages.get(kind)?.report(message);
-              watcher?.report(message, results);
+            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message, results, early = []) => {
+              progress.report({ message: early.some(({ isFailure }) => isFailure) ? `Failing so far. ${message}` : message });
+              pages.get(kind)?.report(message, early);
+              watcher?.report([message, ...early.map(({ text }) => text)].join('\n'), results);
             }),
           );
           endings[kind].push(ending);

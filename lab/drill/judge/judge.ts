@@ -56,7 +56,12 @@ export function judge(history: DrillHistory): DrillResult {
   };
 }
 
-function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { sightings, notes }: Examination): readonly ScenarioRun[] {
+export function runsOf(
+  history: DrillHistory,
+  timeline: Timeline,
+  cluster: number,
+  { sightings, notes }: Examination,
+): readonly ScenarioRun[] {
   const { events } = timeline;
   const begun = events.flatMap((event) => (event.type === 'scenario' ? [event.scenario] : []));
   return [...new Set([...begun, ...sightings.map(({ scenario }) => scenario)])].map((scenario) => {
@@ -90,7 +95,7 @@ const isFalseStart = (timeline: Timeline): boolean =>
 const conclusiveRuns = (runs: readonly ScenarioRun[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
 
 /** Deduplicates failures by rule and location, keeping the first occurrence and counting the runs that had it. */
-function failuresOf(runs: readonly ScenarioRun[]): readonly DrillFailure[] {
+export function failuresOf(runs: readonly ScenarioRun[]): readonly DrillFailure[] {
   const keyOf = ({ rule, place }: RunFailure) => `${rule} ${place.path}:${place.line}`;
   const found = new Map<string, DrillFailure>();
   for (const failure of runs.flatMap(({ failures }) => failures)) {
@@ -103,7 +108,7 @@ function failuresOf(runs: readonly ScenarioRun[]): readonly DrillFailure[] {
   return [...found.values()];
 }
 
-function outcomeOf(
+export function outcomeOf(
   history: DrillHistory,
   scenario: ScenarioName,
   runs: readonly ScenarioRun[],

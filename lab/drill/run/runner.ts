@@ -39,6 +39,8 @@ export interface RunnerOptions {
   onScenarioStart(scenario: ScenarioName): void;
   /** Called when the scenario has finished or been skipped. */
   onScenarioEnd(scenario: ScenarioName): void;
+  /** Called when the scenario has run to its end on the cluster with this timeline. */
+  onResult(timeline: Timeline, scenario: ScenarioName): void;
 }
 
 /**
@@ -250,8 +252,10 @@ export class Runner {
       const needsCluster = !stage || stage.isDamaged || stage.isUnavailable || scenario.form !== undefined;
       const isLast = chain.slice(index + 1).every((each) => scenarios[each].obstacle?.(this.options.traits, stage));
       if (obstacle) this.#skip(name, obstacle);
-      else if (stage && !needsCluster) await this.#runScenario(stage, name, false, isLast);
-      else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
+      else if (stage && !needsCluster) {
+        await this.#runScenario(stage, name, false, isLast);
+        this.options.onResult(stage.timeline, name);
+      } else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
         const later = chain.slice(index).reduce((sum, each) => sum + nodesAddedBy(each, this.drill.outline.nodes), 0);
         const shiftsClock = chain.includes('clock', index) || (name === 'steps' && this.drill.spec.script?.shiftsClock);
@@ -262,7 +266,9 @@ export class Runner {
         // If the drill includes the `boot` scenario, attribute boot failures to it.
         const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');
         if (bootsFirst) await this.#runScenario(stage, 'boot', true);
-        if (!bootsFirst || !stage.isDamaged) await this.#runScenario(stage, name, !bootsFirst, isLast);
+        const hasBooted = !bootsFirst || !stage.isDamaged;
+        if (hasBooted) await this.#runScenario(stage, name, !bootsFirst, isLast);
+        this.options.onResult(stage.timeline, hasBooted ? name : 'boot');
       }
       this.options.onScenarioEnd(name);
     }

@@ -25,6 +25,8 @@ export interface SuspectedClash extends DetectedProblem {
 
 export interface MixedVersionVerdict {
   readonly clashes: readonly SuspectedClash[];
+  /** The problems that may be clashes, as long as either version has not got through its own restarts. */
+  readonly uncompared: readonly SuspectedClash[];
   readonly notes: readonly string[];
   /** Why the deploy is inconclusive. Relevant only if there is no clash. */
   readonly doubt: string | undefined;
@@ -201,6 +203,7 @@ export function judgeMixedVersions(history: DrillHistory, timeline: Timeline): M
   const [first] = shared;
   return {
     clashes: isCompared ? unexplained.filter((each) => !isUntold(each)) : [],
+    uncompared: isCompared ? [] : suspects,
     notes: first
       ? [
           `Not reported, because one version alone has it too (see --scenario rolling): ${truncateLine(first.problem.details.slice(0, 2).join('; '), 300)}`,

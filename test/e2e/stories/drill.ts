@@ -58,8 +58,14 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
 
 step('a drill that finds two leaders fails its test, adds a diagnostic, and shows a page that the light bulb reopens', async () => {
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await shown()
+    .getByRole('log')
+    .getByText(/failed.*Two leaders/)
+    .first()
+    .waitFor(labTimeout);
+  await workbench.picture('drill-early-result');
   await heading().waitFor(labTimeout);
-  await shown().getByText(name).waitFor();
+  await shown().getByText(name).first().waitFor();
   await expand('election_leader_2.drill.exs');
   await row(/has one leader.*Failed/).waitFor();
   await workbench.picture('drill-failure');
