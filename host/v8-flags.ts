@@ -29,7 +29,7 @@ export function tuneForCheck(): void {
   tuneForCommands();
   setFlagsFromString('--no-turbo-inlining');
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
-  setFlagsFromString('--heap-growing-percent=100');
+  setFlagsFromString('--heap-growing-percent=300');
   setFlagsFromString(nodeMajorVersion < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
 }
 

@@ -355,9 +355,12 @@ export function children(e: Expr): readonly Expr[] {
     case 'unknown':
       return e.children;
     default:
-      return [];
+      return noChildren;
   }
 }
+
+/** Most expressions are leaves, so they share one list. */
+const noChildren: readonly Expr[] = [];
 
 /** Yields `e` itself and all its descendants, in pre-order. */
 export function* descendants(e: Expr): Generator<Expr> {

@@ -42,6 +42,7 @@ export function memoOf<Answer>(work: () => Answer): Memo<Answer> {
   try {
     const { answer, cap } = withCap(work);
     if (pendingReads.length === start) return { answer, cap, read: undefined };
+    if (pendingReads.length === start + 1) return { answer, cap, read: pendingReads.pop() };
     const reads = [...new Set(pendingReads.splice(start))];
     return { answer, cap, read: reads.length === 1 ? reads[0] : reads };
   } finally {
