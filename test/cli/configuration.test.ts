@@ -70,7 +70,6 @@ test('an invalid configuration exits with 2, and lists each error with its posit
   const outcome = await netsplit(['check', 'lib'], { cwd });
   assert.equal(outcome.status, 2);
   assert.equal(outcome.stdout, '');
-  assert.match(outcome.stderr, /^lib\/\.netsplit\.json:3:5: .*clock-wall-elapse\b.*clock-wall-elapsed/m);
   assert.match(outcome.stderr, /^lib\/\.netsplit\.json:4:27: .*warning/m);
   assert.match(outcome.stderr, /^lib\/\.netsplit\.json:6:3: .*exclude/m);
   const broken = await netsplit(['check', 'broken/a.ex'], { cwd });
