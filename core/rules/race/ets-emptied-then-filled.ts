@@ -81,11 +81,13 @@ const nonOwnerReadByTable = onceFor((file: FileFacts): ReadonlyMap<string | Call
 /** Finds a bulk insert into one of the tables after `clear`, in the same clause or in a function that it calls. */
 function findRefillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
   const later = callsIn(file, clause).filter((call) => precedes(file, clear, call));
-  const run = new Set(exprsRunBy(file, later));
-  return callsTo(file, etsInsertFunctions).find(
-    (insert) => run.has(insert) && insertsManyRows(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table)),
-  );
+  const inserts = exprsRunBy(file, later).flatMap((e) => (e.kind === 'call' && insertsIn(file).has(e) ? e : []));
+  return inserts
+    .sort((a, b) => a.range.start - b.range.start)
+    .find((insert) => insertsManyRows(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table)));
 }
+
+const insertsIn = onceFor((file: FileFacts): ReadonlySet<Call> => new Set(callsTo(file, etsInsertFunctions)));
 
 /** Whether the insert may write several rows: it is not given a single tuple, or runs in a loop. */
 function insertsManyRows(file: FileFacts, insert: Call): boolean {
