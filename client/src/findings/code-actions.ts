@@ -125,7 +125,7 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       files: files.sort((a, b) => rank(a) - rank(b)),
       saves: false,
       again: `“${sent.title}”`,
-      onApplied: async () => void (caveat?.includes('netsplit decide --kind cluster') && offerDiscovery()),
+      onApplied: async () => void (caveat?.includes('`netsplit decide --kind cluster`') && offerDiscovery()),
     });
   });
 }
