@@ -1,5 +1,6 @@
 /** Builds the report for a confirmed failure: rule, message, location of the cause and steps. */
 
+import { maskValues } from '../../core/text/mask';
 import { truncateLine } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
@@ -115,6 +116,8 @@ export function raceFileFields(
   const source = setup?.kind === 'recorded' && setup.source?.bind(setup, Object.keys(run.rows));
   const raceFile = raceFileOf(source ? { ...scenario, setup: { ...setup, source } } : scenario, names, accepted);
   if (!raceFile) return {};
+  // A race file is committed, and unlike a password in a test, a secret from the shell is not in the repository yet.
+  if (maskValues(raceFile.text) !== raceFile.text) return { raceFileWithheld: true };
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }
 

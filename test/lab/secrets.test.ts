@@ -53,9 +53,10 @@ test('the error of a failed boot masks it, also as an event', async () => {
   for (const text of [stdout, stderr]) assertMasked(text);
 });
 
-test('race --save writes no file that holds it', async () => {
+test('race --save writes no file that holds it, also with the flag that the editor passes', async () => {
   const calls = ['--call', `Shop.count("${env.SMS_AUTH_TOKEN}")`, '--observe', 'Agent.get(Shop, & &1)'];
-  const { status, stdout, stderr } = await startRace(root, [...calls, '--nodes', '1', '--no-crashes', '--save'], env).ended;
+  const { status, stdout, stderr } = await startRace(root, [...calls, '--nodes', '1', '--no-crashes', '--save', '--reveal-race-files'], env)
+    .ended;
   assert.equal(status, 1, stdout + stderr);
   assert.match(stderr, /not saved, because the file would hold the value of a secret/);
   assert.ok(!existsSync(path.join(root, 'test/netsplit')));

@@ -1,6 +1,5 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
-import { maskValues } from '../../../core/text/mask';
 import type { RaceReport } from '../../../lab/race/result';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
@@ -122,22 +121,22 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   // A run without scenarios ends without calling `toFix`.
   if (!tried) await toFix?.(ran);
   const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
-  const saved = parsed.has('save') ? saveRaceFiles(tried?.found ?? report, ran.root, parsed.has('reveal-race-files'), host) : [];
+  const saved = parsed.has('save') ? saveRaceFiles(tried?.found ?? report, ran.root, host) : [];
   const ending: NextStepContext = { kind: 'race', parsed, host, root: ran.root, saved };
   printNextStep(nextStep(summarise(ran, report, tried?.found), ending), ending);
   return status;
 }
 
 /** Writes one race file for each finding, unless the finding already comes from a race file. */
-function saveRaceFiles(report: Report, root: string, revealsSecrets: boolean, host: Host): readonly string[] {
+function saveRaceFiles(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
     const chosen = failureToSave(finding.occurrences.map(({ failure }) => failure));
     if (!chosen) return [];
-    const { raceFile, place } = chosen;
-    if (raceFile && (revealsSecrets || maskValues(raceFile.text) === raceFile.text)) return raceFile;
-    const reason = raceFile
-      ? 'the file would hold the value of a secret environment variable. Unset it, or pass `--reveal-race-files`'
+    const { raceFile, raceFileWithheld, place } = chosen;
+    if (raceFile) return raceFile;
+    const reason = raceFileWithheld
+      ? 'the file would hold the value of a secret environment variable. Give it a test value'
       : 'the arguments of the calls cannot be written as Elixir source';
     host.note(`${createPathFormatter(host.cwd, root)(place.path)}:${place.line}: not saved, because ${reason}.`);
     return [];

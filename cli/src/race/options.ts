@@ -33,7 +33,7 @@ export const ownFlags: Flags = {
   save: { help: 'write each finding to test/netsplit as a race file that fails until it is fixed' },
   ...fixFlags,
   'no-crashes': { help: 'only interleave the calls; do not kill them halfway and run them again' },
-  'reveal-race-files': { help: 'save a race file, or put it into JSON and events, even if it holds secrets' },
+  'reveal-race-files': { help: 'put a race file into JSON and events even if it holds secrets of the tests' },
   ignore: { value: 'TABLE[.COLUMN]', repeatable: true, help: 'do not compare this table or column; may be repeated' },
   accept: { value: 'KINDS', help: 'kinds of failure not to report, separated by commas: answers, raises, hangs; or none' },
   'pause-in': { value: 'DEPENDENCY', repeatable: true, help: 'also pause inside this dependency; may be repeated' },
