@@ -18,8 +18,8 @@ const knownCalls = anyOf(
   'Process.(get|put|delete|flag|sleep|monitor|demonitor|link|unlink|exit|(cancel|read)_timer|alive\\?|info)|:erlang.(cancel|read)_timer',
   ':timer.(sleep|cancel|apply_(after|interval))|Task.*|Kernel.spawn*|(GenServer|GenStateMachine|:gen_statem).reply|GenServer.State.*',
   // What covers the cluster, or is outside it.
-  'Phoenix.(PubSub|Endpoint|Channel.Server).(broadcast(|_from)!?|unsubscribe)|Phoenix.(Presence|Tracker).(list|get_by_key)',
-  ':pg.get_members|(Redix|OAuth2|Swoosh|Tesla|Finch).*',
+  'Phoenix.(PubSub|Endpoint|Channel.Server).(broadcast(|_from)!?|unsubscribe)',
+  '(Redix|OAuth2|Swoosh|Tesla|Finch).*',
 );
 
 export function isSameOnAnyNode(calls: string): boolean {
@@ -30,6 +30,9 @@ export function isSameOnAnyNode(calls: string): boolean {
     serviceClientModules.includes(module)
   );
 }
+
+/** The listings of all nodes that show a change of their own node at once, and that of another node later. */
+export const laggingCalls = /(?:Presence|Tracker)\.(?:list|get_by_key)$|^:pg\.get_members$/;
 
 /** What a page or a controller does for its own user. A name without a module comes from its `use`. */
 export const pageCalls =

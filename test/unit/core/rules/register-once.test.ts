@@ -127,6 +127,19 @@ const update =
   'def update(id, fun), do: GenServer.cast(via(id), {:update, fun})\n  def handle_cast({:update, fun}, users), do: {:noreply, fun.(users)}';
 const ticking = (body: string) => helper(`def handle_info(:tick, id) do\n    ${body}\n    {:noreply, id}\n  end`);
 const closing = 'def close(id), do: GenServer.stop(via(id))';
+const reopensOn = (message: string) => ({
+  'def handle_event(': `def handle_info(${message}, socket), do: {Room.open(id), socket}\n  def handle_event(`,
+});
+const inTest = (body: string) => ({ 'test/room_test.exs': `defmodule RoomTest do\n  test "name", context do\n    ${body}\n  end\nend\n` });
+const stateMachine = (result: string) => ({
+  'use GenServer': 'use GenStateMachine, restart: :temporary',
+  'GenServer.call': 'GenStateMachine.call',
+  'GenServer.start_link': 'GenStateMachine.start_link',
+  'handle_call({:join, user}, _from, users)': 'handle_event({:call, from}, {:join, user}, _state, users)',
+  '{:reply, :ok, [user | users]}': '{:keep_state, [user | users], [{:reply, from, :ok}]}',
+  client: `${keys}\n  def finish(id), do: GenStateMachine.cast(via(id), :finish)\n  def handle_event(:cast, :finish, _, _), do: ${result}`,
+  event: 'Enum.each(Room.ids(), &Room.finish/1)',
+});
 const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
 
 /** The edited project has each string. One that starts with `!` must be absent. */
@@ -195,7 +208,25 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
     { ...repo('Postgres'), init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' },
     ':global',
   ],
-  'a table that only the process uses': [{ server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' }, ':global'],
+  'a table that the process creates': [{ server: 'seen = :ets.new(:seen, [])\n    :ets.insert(seen, {user})' }, ':global'],
+  'a table that the process only reads': [{ server: ':ets.lookup(:words, user)' }, ':global'],
+  'a named process that only answers': [
+    { server: 'GenServer.call(Helper, :words)', 'lib/helper.ex': helper('def handle_call(:words, _, words), do: {:reply, words, words}') },
+    ':global',
+  ],
+  'a stop of another process': [{ event: 'GenServer.stop(Uploader)' }, ':temporary'],
+  'a link to a process that traps exits': [{ init: 'Process.flag(:trap_exit, true)', server: 'Process.link(user)' }, ':temporary'],
+  'a request that changes the listed state machines': [stateMachine('{:keep_state, []}'), ':global'],
+  'a stop after a lookup': [{ ...transient, client: closing, event: 'if Registry.lookup(Rooms, id) != [], do: Room.close(id)' }, ':global'],
+  'a sweep that stops the processes of its own node': [
+    { ...transient, client: `${keys}\n  ${closing}`, 'lib/helper.ex': ticking('Enum.each(Room.ids(), &Room.close/1)') },
+    'node(pid) == node()',
+  ],
+  'an open after another message than an exit': [reopensOn('{:reopen, id}'), ':global'],
+  'generated keys beside a local database': [{ ...repo('SQLite3'), 'Room.open(id)': 'Room.open(Ecto.UUID.generate())' }, ':global'],
+  'a random key in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{Ecto.UUID.generate()}")' }, ':global'],
+  'the lines of a file in a message': [{ event: 'user = String.split(File.read!(socket.assigns.upload))' }, ':global'],
+  'a test with a registry of its own': [inTest('Registry.lookup(context.registry, 1)'), ':global'],
   'a sweep of the listed processes': [
     { client: keys, 'lib/helper.ex': ticking('for id <- Room.ids(), do: Room.join(id, :bot)') },
     'node(pid) == node()',
@@ -219,10 +250,7 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
     { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(Process.send_after(self(), :hint, 9))' },
     ':global',
   ],
-  'presences that are listed from all nodes already': [
-    { server: 'for {pid, meta} <- Phoenix.Tracker.get_by_key(Presence, "room", user), do: Presence.update(pid, "room", user, meta)' },
-    ':global',
-  ],
+  'presences that a page lists': [{ mount: 'Presence.list(Room.join(id, :guest).topic)' }, ':global'],
   'a monitor of the pid': [{ mount: 'Process.monitor(elem(Room.open(id), 1))' }, ':global'],
   'a stop of an abandoned process': [{ client: stopsIf(abandoned) }, ':temporary'],
   'a reset, if every request starts the process': [{ client: stopsIf('length(users) > 9'), event: 'Room.open(id)' }, ':temporary'],
@@ -386,7 +414,7 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
         'def finish(id), do: GenServer.call(via(id), :finish)\n  def handle_call(:finish, _, users), do: {:stop, :normal, :ok, users}',
       event: 'Room.finish(id)\n    Room.open(id)',
     },
-    /^Room\.open.*after stopping/,
+    /^Room\.open.*still taken/,
   ],
   'a reply in a local cache': [{ mount: ':ets.insert(:replies, {id, Room.join(id, :guest)})' }, /^:ets\.insert.*a reply/],
   'a local lock around a request': [{ mount: 'Mutex.under(Locks, id, fn -> Room.join(id, :guest) end)' }, /^Mutex.*a reply/],
@@ -402,6 +430,50 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     { '{__MODULE__, id}': '{__MODULE__, {id, &Scores.record/1}}' },
     /`Scores\.record`.*not known/,
   ],
+  'presences that the process lists': [{ server: 'Presence.list("room")' }, /^Presence\.list.*just changed/],
+  'presences that the process updates': [
+    { server: 'for {pid, meta} <- Phoenix.Tracker.get_by_key(Presence, "room", user), do: Presence.update(pid, "room", user, meta)' },
+    /get_by_key.*just changed/,
+  ],
+  'a group that the process lists': [{ server: ':pg.get_members(:players)' }, /^:pg.*just changed/],
+  'a stop when no presence is left': [
+    { ...transient, client: closing, event: 'if Presence.list(id) == %{}, do: Room.close(id)' },
+    /Presence\.list.*only one node/,
+  ],
+  'a request that stops the listed processes': [
+    { ...transient, client: `${keys}\n  ${closing}`, event: 'Enum.each(Room.ids(), &Room.close/1)' },
+    /^Enum\.each.*cover all nodes/,
+  ],
+  'a reset through a pid that the page keeps': [{ event: 'GenServer.stop(socket.assigns.room)' }, /^GenServer\.stop.*after this stop/],
+  'a request that asks the listed state machines to stop': [stateMachine(':stop'), /^Enum\.each.*cover all nodes/],
+  'a reset through a link': [{ server: 'Process.link(user)' }, /^Process\.link.*after this stop/],
+  'a table that outlives the process': [
+    { server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' },
+    /^:ets\.insert.*stays on one node/,
+  ],
+  'a named process that keeps the state': [
+    {
+      server: 'GenServer.call(Helper, {:add, user})',
+      'lib/helper.ex': helper('def handle_call({:add, user}, _, users), do: {:reply, users, [user | users]}'),
+    },
+    /^GenServer\.call\(Helper.*stays on one node/,
+  ],
+  'an open after an exit': [reopensOn('{:DOWN, _, _, _, {:shutdown, id}}'), /:DOWN.*still taken/],
+  'a lookup just after a stop': [
+    { ...transient, client: closing, event: 'Room.close(id)\n    Registry.lookup(Rooms, id)' },
+    /^Registry\.lookup.*still taken/,
+  ],
+  'a count just after a stop': [
+    { ...transient, client: closing, event: 'Room.close(id)\n    DynamicSupervisor.count_children(RoomSupervisor).active' },
+    /count_children.*still taken/,
+  ],
+  'keys that may be ids of a local database': [repo('SQLite3'), /^defmodule Repo.*its own database/],
+  'a count in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{System.unique_integer()}")' }, /^push_navigate.*address/],
+  "a caller's stream of a file": [
+    { event: 'user = socket.assigns.upload |> File.stream!() |> Stream.map(&String.trim/1)' },
+    /File\.stream!.*only on the node/,
+  ],
+  'a test that takes a name apart': [inTest('assert {:via, Registry, _} = Room.name(1)'), /^assert.*which registry/],
   'a protocol': [
     { server: 'Saving.save(user)', 'lib/saving.ex': 'defprotocol Saving do\n  def save(user)\nend\n' },
     /`Saving\.save`.*not known/,
@@ -462,7 +534,7 @@ end
     { [`[] -> ${start}`]: `[] ->\n        {:ok, pid} = ${start}\n        {join(id, :host), pid}` },
     /start_child.*first/,
   ],
-  'a start just after a stop': [{ event: 'GenServer.stop(socket.assigns.room)\n    Room.open(id)' }, /^Room\.open.*after stopping/],
+  'a start just after a stop': [{ event: 'GenServer.stop(socket.assigns.room)\n    Room.open(id)' }, /^Room\.open.*still taken/],
   'a listing for a request and for a shutdown': [
     { client: keys, mount: 'Room.ids()', '  use Application': '  use Application\n  def prep_stop(_state), do: Room.ids()' },
     /prep_stop.*its own node/,

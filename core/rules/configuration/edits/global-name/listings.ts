@@ -21,19 +21,22 @@ export interface Listings {
   readonly rewrites: readonly Rewrite[];
   /** The listings that cover one node, outside tests. */
   readonly local: readonly CallSite[];
+  /** The listings that now cover all nodes, outside tests. */
+  readonly widened: readonly CallSite[];
 }
 
 /** `supervised` has the calls that name one of the supervisors of `starts`. */
 export function listingsOf(project: ProjectFacts, uses: RegistryUses, starts: readonly Start[], supervised: readonly At<Call>[]): Listings {
   const local: CallSite[] = [];
+  const widened: CallSite[] = [];
   const rewrites = [...uses.listings, ...supervised.filter(({ e }) => /^(?:which|count)_children$/.test(e.name))].flatMap((listing) => {
     const site = roleOf(listing.file.path) === 'production' ? callSiteOf(listing.file, listing.e) : undefined;
     const isLocal = site !== undefined && listing.e.name !== 'keys' && !isForRequests(project, site);
-    if (isLocal) local.push(site);
+    if (site && listing.e.name !== 'keys') (isLocal ? local : widened).push(site);
     if (listing.e.module === 'Registry') return ofRegistry(listing, isLocal);
     return site && !isLocal ? ofSupervisor(project.code, listing, uses.registry, starts) : [];
   });
-  return { rewrites, local };
+  return { rewrites, local, widened };
 }
 
 function isForRequests(project: ProjectFacts, listing: CallSite): boolean {

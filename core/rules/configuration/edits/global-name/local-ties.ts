@@ -8,14 +8,16 @@ import { startsOf } from '../../../../analysis/servers/server-calls';
 import { everyCallPath } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import { laggingCalls } from '../../../../libraries/any-node';
 import type { ProjectFacts } from '../../../../project/project';
 import { functionsCalled, isDynamic, namesCalledAt } from './called-names';
 import { isKnownCall } from './known-calls';
+import { checkStateIsNotLeftOnNode } from './left-state';
 import type { NamedServer } from './members';
 import { Obstacle } from './obstacle';
 import { wordOf } from './registry-uses';
 import { callsBelowSites, callsInFilesWith, helperStartedAt, serverNamed, siteKeyOf } from './server-code';
-import { requestPattern, targetIndexAt, targetsAt, trackerPattern } from './targets';
+import { requestPattern, targetIndexAt, targetsAt } from './targets';
 import { mayBeCalledByTemplate } from './templates';
 
 /** The processes that the edit moves. */
@@ -32,8 +34,6 @@ export function worksOnAnyNode(code: Code, site: CallSite, { registry, mended }:
   if (mended.has(siteKeyOf(site)) || namesCalledAt(code, site).every(isKnown)) return true;
   if (targetIndexAt(site) === undefined) return false;
   const targets = targetsAt(code, site);
-  // A tracker needs a local pid. One from a listing of all nodes is not made remote by the edit.
-  if (trackerPattern.test(step.calls)) return targets.length > 0 && targets.every(({ kind }) => kind === 'other');
   // The pid of a subscriber often cannot be traced. A server must be, since it may keep state.
   const isShown = targets.length > 0 || !requestPattern.test(step.calls);
   return isShown && targets.every(({ kind, family }) => kind === 'pid' || kind === 'other' || (kind === 'registry' && family === registry));
@@ -71,14 +71,15 @@ export function checkLocalTies(project: ProjectFacts, moved: Moved, entries: rea
     const shared = uses.find((use) => use.function.callback !== 'Application.start/2' && !isOwn(use));
     if (shared) throw new Obstacle(placeOf(shared), `This code shares ${what} with the process, and each node has its own.`);
   }
+  checkStateIsNotLeftOnNode(code, inside, others);
   checkCallersHaveNoNames(code, inside);
   checkTimersAreOwn(code, inside, isOwn);
 }
 
 function unknownCallMessage(site: CallSite): string {
   const { calls } = stepAt(site);
-  if (targetIndexAt(site) !== undefined && !trackerPattern.test(calls))
-    return 'The process sends to a name or a server here that may be local to its node.';
+  if (targetIndexAt(site) !== undefined) return 'The process sends to a name or a server here that may be local to its node.';
+  if (laggingCalls.test(calls)) return `The process calls \`${calls}\`, which would miss what a caller on another node has just changed.`;
   const call = isDynamic(site) ? 'a module that the code does not show' : `\`${calls}\``;
   return `The process calls ${call}, which is not known to work when its callers run on other nodes.`;
 }

@@ -7,7 +7,7 @@ import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import type { Summary } from '../../../../analysis/summaries/summary';
 import { ancestorsOf } from '../../../../elixir/facts';
-import { pageCalls } from '../../../../libraries/any-node';
+import { laggingCalls, pageCalls } from '../../../../libraries/any-node';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { finalUsesOf } from './holders';
@@ -35,7 +35,7 @@ export function checkChangesAreNotRepeated(
 }
 
 const mayBeLocal = (code: Code, site: CallSite, moved: Moved): boolean =>
-  !pageCalls.test(stepAt(site).calls) && !worksOnAnyNode(code, site, moved);
+  ![pageCalls, laggingCalls].some((calls) => calls.test(stepAt(site).calls)) && !worksOnAnyNode(code, site, moved);
 
 /** A cache or a lock on each node kept that node's copy in order. It does not see what other nodes do to a shared process. */
 export function checkRepliesAreNotKeptLocally(code: Code, moved: Moved, requests: readonly CallSite[]): void {
@@ -78,11 +78,18 @@ export function checkStartsSetUpNothingLocal(code: Code, moved: Moved, callers: 
   }
 }
 
-/** A node that sees no more users of its own would stop the process for those of all nodes. */
-export function checkStopsAreNotDecidedLocally(code: Code, moved: Moved, stops: readonly CallSite[]): void {
+/**
+ * A node that sees no more users would stop the process for those of all nodes. One that stops what it lists, as before a deploy, would
+ * stop the processes of all nodes. `widened` has the listings that the edit extends to them.
+ */
+export function checkStopsAreNotDecidedLocally(code: Code, moved: Moved, stops: readonly CallSite[], widened: readonly CallSite[]): void {
+  const listings = new Set(widened.map(siteKeyOf));
   const stopAt = (site: CallSite) => (roleOf(site.function.path) === 'production' ? undefined : false);
   for (const { site, end } of callPathsTo(stops, { ...projectCallers(code), stopAt, limits: requestSearchLimits })) {
-    const read = end === 'excluded' ? undefined : callsBefore(code, site).find((each) => mayBeLocal(code, each, moved));
+    const before = end === 'excluded' ? [] : callsBefore(code, site);
+    if (before.some((each) => listings.has(siteKeyOf(each))))
+      throw new Obstacle(placeOf(site), 'This stops listed processes, and the listing would cover all nodes instead of this one.');
+    const read = before.find((each) => laggingCalls.test(stepAt(each).calls) || mayBeLocal(code, each, moved));
     if (read)
       throw new Obstacle(
         placeOf(read),

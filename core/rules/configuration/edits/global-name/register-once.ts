@@ -11,7 +11,7 @@ import type { RelatedPlace, Suggestion } from '../../../../lint/rule';
 import type { ProjectFacts } from '../../../../project/project';
 import { distinctBy } from '../../../../text/collections';
 import { caveatOf } from './caveat';
-import { checkKeysAreUnique, checkMessagesArePortable, hasGeneratedKeys } from './keys';
+import { checkAddressesAreUnique, checkKeysAreUnique, checkMessagesArePortable, checkRowIdsAreUnique, hasGeneratedKeys } from './keys';
 import { listingsOf } from './listings';
 import { checkLocalTies } from './local-ties';
 import { lookupRewrites } from './lookups';
@@ -32,7 +32,7 @@ import { checkNoReloadIsLost, checkNoTestExpectsRestart } from './reloads';
 import { restartRewrites, wasPermanent } from './restart';
 import { editsOf } from './rewrite';
 import { callsBelowSites, callsInFunctionsGivenAt, entriesOfServer, siteKeyOf, withHelpers } from './server-code';
-import { checkCallersOfStarts } from './start-callers';
+import { checkCallersOfStarts, checkNamesAreNotUsedAfterStops } from './start-callers';
 import { startsOfServer } from './starts';
 import { checkNoStopIsReset, stopsOf } from './stops';
 import { callsToSupervisors, terminationRewrites } from './supervisors';
@@ -76,7 +76,6 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
   const starts = members.flatMap(({ server }) => startsOfServer(project, server));
   const sends = members.flatMap(({ server, name }) => sendsTo(code, server, name));
   const requests = sends.map(({ call }) => call);
-  const addressing = [...lookups, ...requests];
   const supervised = callsToSupervisors(code, starts);
   const mended = [...lookups, ...[...uses.listings, ...supervised, ...starts].flatMap(({ file, e }) => callSiteOf(file, e) ?? [])];
   const moved = { registry, mended: new Set(mended.map(siteKeyOf)) };
@@ -86,10 +85,11 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
   const entries = members.flatMap((member) => entriesOfServer(code, member));
   const inside = callsBelowSites(code, entries);
   const stops = [
-    ...members.flatMap((member) => stopsOf(code, member, addressing)),
+    ...members.flatMap((member) => stopsOf(code, member)),
     ...supervised.flatMap(({ file, e }) => (e.name === 'terminate_child' && callSiteOf(file, e)) || []),
   ];
-  checkCallersOfStarts(code, starts, inside, stops);
+  checkCallersOfStarts(code, starts, inside);
+  checkNamesAreNotUsedAfterStops(code, [...starts.map(({ site }) => site), ...lookups], inside, stops);
   const [senders, starters] = [callersOf(requests), callersOf(starts.map(({ site }) => site))];
   const given = [...senders, ...starters].flatMap((site) => callsInFunctionsGivenAt(code, site));
   const onItsNode = withHelpers(code, [...entries, ...given], others);
@@ -99,21 +99,24 @@ function suggestionFor(project: ProjectFacts, path: string, registry: string): r
     if (rewrites.length > 0) {
       checkNoReloadIsLost(code, member, own);
       checkNoTestExpectsRestart(project, member);
-      checkNoStopIsReset(code, member, own, { isPermanent: wasPermanent(rewrites), clients: addressing, lookups });
+      checkNoStopIsReset(code, member, own, { isPermanent: wasPermanent(rewrites), lookups });
     }
     checkKeysAreUnique(code, member);
     return rewrites;
   });
+  checkAddressesAreUnique(code);
   checkLocalTies(project, moved, onItsNode, others);
   checkMessagesArePortable(code, [...requests, ...starts.map(({ site }) => site)]);
 
   const listings = listingsOf(project, uses, starts, supervised);
   checkChangesAreNotRepeated(code, sends, onItsNode, listings.local);
-  checkStopsAreNotDecidedLocally(code, moved, stops);
+  checkStopsAreNotDecidedLocally(code, moved, stops, listings.widened);
+  checkNamesAreNotUsedAfterStops(code, listings.widened, inside, stops);
   checkRepliesAreNotKeptLocally(code, moved, requests);
   checkNoLocalServerIsBetween(senders, onItsNode, others);
   checkStartsSetUpNothingLocal(code, moved, starters);
   const generated = members.flatMap((member) => (hasGeneratedKeys(code, member) ? member.server.module : []));
+  if (generated.length < members.length) checkRowIdsAreUnique(code);
   const rewrites = [
     ...nameRewrites(uses),
     ...uses.lookups.flatMap(lookupRewrites),

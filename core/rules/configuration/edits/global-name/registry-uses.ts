@@ -92,12 +92,12 @@ function checkReadable(file: FileFacts, registry: string): void {
   }
 }
 
-/** A registry that is computed, or taken out of a name, may be this one. */
+/** A registry that is computed, or taken out of a name, may be this one. A test may call one of its own. */
 function checkRegistriesAreConstant(file: FileFacts): void {
-  if (roleOf(file.path) === 'test') return;
+  const isTest = roleOf(file.path) === 'test';
   for (const e of file.exprs) {
     const isUse = (e.kind === 'call' || e.kind === 'capture') && e.module === 'Registry' && !isOneOf(e.name, 'start_link', 'child_spec');
-    if (!isUse && !isRegistryName(file, e)) continue;
+    if ((isTest || !isUse) && !isRegistryName(file, e)) continue;
     const registry = e.kind === 'call' ? e.args[0] : tupleItems(tupleItems(e)[2])[0];
     if (constantOf(file, registry) === undefined) throw new Obstacle({ file, e }, 'The code does not show which registry this is.');
   }

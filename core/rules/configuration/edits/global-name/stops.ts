@@ -4,41 +4,63 @@ import { type CallSite, callSitesInFunction, placeOf, stepAt } from '../../../..
 import { bodiesCalledBy } from '../../../../analysis/calls/callees';
 import { tagsOf } from '../../../../analysis/replication/state-changes';
 import { isInRequest, requestSearchLimits, sendsTo } from '../../../../analysis/servers/server-calls';
+import { serverModules } from '../../../../analysis/servers/servers';
 import { projectCallers, someCallPath } from '../../../../analysis/solver/call-paths';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { testOutcomesAt } from '../../../../analysis/values/control-dependence';
 import { definitionOf, dependenciesInFileOf, resultsOf, resultsOfFunction } from '../../../../analysis/values/data-flow';
 import { sizeFunctions } from '../../../../analysis/values/known-functions';
 import { callsTo, functionClauseOf, functionsIn } from '../../../../elixir/facts';
-import { atomOrTagOf, bothOrders, calledName, type Expr, isAtom, isEmptyList, tagOf, tupleItems } from '../../../../elixir/ir';
+import { atomOrTagOf, bothOrders, calledName, type Expr, isAtom, isEmptyList, tupleItems } from '../../../../elixir/ir';
 import { hasAnyEffect } from '../../../../libraries/functions';
 import { functionsRunAt } from './called-names';
 import type { NamedServer } from './members';
 import { type At, callAt, Obstacle } from './obstacle';
 import { isBeforeEachSend, isStartedByEachRequest, sendingSitesOf } from './reloads';
-import { callsBelowSites, entriesOfServer, siteKeyOf } from './server-code';
+import { callsBelowSites, callsInFilesWith, entriesOfServer, siteKeyOf } from './server-code';
 import type { Start } from './starts';
+import { targetsAt } from './targets';
 
-/** `clients` has the calls that address the server. A `stop` in one of their modules may be for it. */
-function directStopsOf(code: Code, { server }: NamedServer, clients: readonly CallSite[]): readonly CallSite[] {
+const stopPattern = new RegExp(String.raw`^(?:(?:${serverModules.join('|')}|:gen_server)\.stop|Process\.exit)$`);
+
+/** Any `stop` may be for the server, unless the code shows another target. */
+function directStopsOf(code: Code, { server, name }: NamedServer): readonly CallSite[] {
+  const isOfOther = (site: CallSite): boolean => {
+    const targets = site.function.module === server.module ? [] : targetsAt(code, site);
+    return targets.length > 0 && targets.every(({ kind, family }) => kind === 'pid' || (family ?? name.family) !== name.family);
+  };
   const isOfCaller = (site: CallSite): boolean =>
     site.function.module !== server.module && calledName(callAt(code, site)?.e.args[0]) === 'Kernel.self';
-  return [...new Set([server.module, ...clients.map((site) => site.function.module)])]
-    .flatMap((module) => code.functionsOf(module).flatMap(callSitesInFunction))
-    .filter((site) => /^(?:(?:GenServer|Agent|:gen_statem)\.stop|Process\.exit)$/.test(stepAt(site).calls) && !isOfCaller(site));
+  return callsInFilesWith(code, /\.(?:stop|exit)\b/).filter(
+    (site) => stopPattern.test(stepAt(site).calls) && !isOfCaller(site) && !isOfOther(site),
+  );
 }
 
+/** A server that does not trap exits stops when a linked page closes. */
+function linksOf(code: Code, { server }: NamedServer): readonly CallSite[] {
+  const isTrap = (site: CallSite): boolean => stepAt(site).calls === 'Process.flag' && stepAt(site).args[0]?.constant === ':trap_exit';
+  if (code.functionsOf(server.module).flatMap(callSitesInFunction).some(isTrap)) return [];
+  return callsInFilesWith(code, 'Process.link').filter((site) => stepAt(site).calls === 'Process.link');
+}
+
+const isStopResult = (e: Expr): boolean => /^stop(?:_and_reply)?$/.test(atomOrTagOf(e) ?? '');
+
 /** Returns the calls that stop the server, or ask it to stop. */
-export function stopsOf(code: Code, member: NamedServer, clients: readonly CallSite[]): readonly CallSite[] {
+export function stopsOf(code: Code, member: NamedServer): readonly CallSite[] {
   const { server, name } = member;
   const file = code.factsAt(server.path);
+  // The callbacks of a state machine have the message in second place.
   const stoppingTags = (file ? functionsIn(file) : [])
-    .flatMap((def) => (def.module.name === server.module && /^handle_(?:call|cast)$/.test(def.name) ? def.clauses : []))
-    .flatMap(({ clause }) => (resultsOf(clause.body).some((e) => tagOf(e) === 'stop') ? tagsOf(clause.patterns[0], clause.guard) : []));
+    .filter((def) => def.module.name === server.module)
+    .flatMap(({ name, clauses }) =>
+      clauses.flatMap(({ clause: { patterns, guard, body } }) =>
+        resultsOf(body).some(isStopResult) ? tagsOf(patterns[/^handle_(?:call|cast)$/.test(name) ? 0 : 1], guard) : [],
+      ),
+    );
   const asked = sendsTo(code, server, name).filter(({ site }) =>
     stepAt(site).args.some(({ constant = '' }) => stoppingTags.includes(constant)),
   );
-  return [...asked.map(({ site }) => site), ...directStopsOf(code, member, clients)];
+  return [...asked.map(({ site }) => site), ...directStopsOf(code, member)];
 }
 
 /** Returns the results and the calls of `exit/1` with which the server stops itself after it has started. */
@@ -52,7 +74,7 @@ function ownStopsOf(code: Code, member: NamedServer): readonly (At & { readonly 
       .flatMap((def) => [
         ...resultsOfFunction(def)
           .map((result) => definitionOf(file, result))
-          .filter((e) => /^stop(?:_and_reply)?$/.test(atomOrTagOf(e) ?? ''))
+          .filter(isStopResult)
           .map((e) => ({ file, e, reason: e.kind === 'atom' ? 'normal' : atomOrTagOf(tupleItems(e)[1]) })),
         ...def.clauses
           .flatMap((clause) => callsTo(file, ['Kernel.exit'], clause))
@@ -66,13 +88,14 @@ export function checkNoStopIsReset(
   code: Code,
   member: NamedServer,
   starts: readonly Start[],
-  { isPermanent, clients, lookups }: { isPermanent: boolean; clients: readonly CallSite[]; lookups: readonly CallSite[] },
+  { isPermanent, lookups }: { isPermanent: boolean; lookups: readonly CallSite[] },
 ): void {
   const isRestarted = (reason: string | undefined): boolean => isPermanent || !/^:?(?:normal|shutdown)$/.test(reason ?? '');
   const stopAt = (site: CallSite) => isInRequest(code, site) || site.function.behaviour !== undefined || undefined;
-  const stops = directStopsOf(code, member, clients);
+  const stops = directStopsOf(code, member);
   const sends = [...sendingSitesOf(code, member), ...stops];
-  const direct = stops.find(
+  const links = isPermanent ? linksOf(code, member) : [];
+  const direct = [...stops, ...links].find(
     (site) =>
       isRestarted(stepAt(site).arity === 1 ? 'normal' : stepAt(site).args[1]?.constant) &&
       someCallPath(site, { ...projectCallers(code), stopAt, limits: requestSearchLimits }).answer !== 'no',

@@ -12,13 +12,10 @@ import { callAt } from './obstacle';
 /** Calls whose first argument is a server. */
 export const requestPattern = new RegExp(String.raw`^(?:(?:${serverModules.join('|')})\.(?:call|cast|stop|whereis)|Agent\.(?!start)\w+)$`);
 
-/** Calls whose first argument is a tracked process. */
-export const trackerPattern = /\bPresence\.update$/;
-
 /** Returns the index of the argument that receives the message, or -1 for a timer of the caller itself. */
 export function targetIndexAt(site: CallSite): number | undefined {
   const { calls, arity } = stepAt(site);
-  if (requestPattern.test(calls) || trackerPattern.test(calls) || /^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) return 0;
+  if (requestPattern.test(calls) || /^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) return 0;
   if (/^:timer\.send_(?:after|interval)$/.test(calls)) return arity === 2 ? -1 : 1;
   return /^:erlang\.(?:send_after|start_timer)$/.test(calls) ? 1 : undefined;
 }
