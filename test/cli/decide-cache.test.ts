@@ -52,6 +52,17 @@ test('a repeated decide computes nothing, and so leaves its cache file as it is'
   }
 });
 
+test('the cache has no copy of the configuration', async (t) => {
+  const { cwd, decide, cacheFile } = repository(t);
+  write(cwd, {
+    'config/dev.exs': 'import Config\nconfig :shop, stripe_key: "hunter2"\n',
+    'rel/env.sh.eex': 'export RELEASE_COOKIE=hunter2\n',
+    'k8s/shop.yaml': deploymentOf(3).replace('image: shop', 'image: shop, env: [{ name: TOKEN, value: hunter2 }]'),
+  });
+  assert.equal((await decide('--option', 'ra')).status, 0);
+  assert.doesNotMatch(readFileSync(cacheFile(), 'latin1'), /hunter2/);
+});
+
 test('a damaged cache file is replaced', async (t) => {
   const { decide, cacheFile } = repository(t);
   const first = await decide();

@@ -61,7 +61,14 @@ export async function mixProjectAt(root: string, workspace = workspaceAround(roo
       return 'kind' in entries ? [] : entries.map(({ name }) => name);
     },
   };
-  return { ...(await workspace.remember(['facts', root], () => projectFacts(reader))), now: reader.now };
+  // The cache gets only the paths of the files, because their texts hold the secrets of the configuration.
+  const { paths, ...facts } = await workspace.remember(['facts', root], async () => {
+    const { files, ...rest } = await projectFacts(reader);
+    return { ...rest, paths: [...files].map(([file, text]) => ({ file, hasText: text !== '' })) };
+  });
+  const files = new Map<string, string>();
+  for (const { file, hasText } of paths) files.set(file, (hasText && (await reader.read(file))) || '');
+  return { ...facts, files, now: reader.now };
 }
 
 const filesToWrite = ({ files }: GeneratedCode, root: string) =>
