@@ -132,6 +132,21 @@ test('--apply-suggestion writes nothing for an invalid location, choice or flag 
   assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
 });
 
+test('--apply-suggestion changes no file if one of them has invalid bytes', async (t) => {
+  const files = {
+    'mix.exs': 'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: [{:oban, "~> 2.19"}]]\nend\n',
+    'config/config.exs': 'import Config\nconfig :a, Oban, queues: [default: 10], shutdown_grace_period: 60_000\n',
+    'k8s/a.yaml':
+      'kind: Deployment\nspec:\n  template:\n    spec:\n      terminationGracePeriodSeconds: 30\n      containers: [{ name: a, image: a }]\n',
+    Dockerfile: Buffer.from('# café\nFROM elixir\nRUN mix release\nCMD bin/migrate && bin/a start\n', 'latin1'),
+  };
+  const cwd = directory(t, files);
+  const { status, stderr } = await netsplit(['check', '--apply-suggestion', 'k8s/a.yaml:5'], { cwd });
+  assert.equal(status, 2);
+  assert.match(stderr, /nothing was changed: Dockerfile is not UTF-8 \(invalid byte on line 1\)/);
+  for (const [file, content] of Object.entries(files)) assert.deepEqual(readFileSync(path.join(cwd, file)), Buffer.from(content), file);
+});
+
 test('--apply-suggestion gives advice for a finding without an edit', async (t) => {
   const cwd = directory(t, { 'a.ex': 'defmodule A do\n  def evict(node), do: Node.disconnect(node)\nend\n' });
   const { status, stderr } = await netsplit(['check', '--apply-suggestion', 'a.ex:2'], { cwd });

@@ -5,7 +5,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import { applyEdits } from '../../../core/text/positions';
 import { countWithNoun } from '../../../core/text/words';
 import { fixAsSuggestion } from '../../../core/workspace/fixing';
-import { withForwardSlashes } from '../../../host/disk';
+import { readValidText, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFixed } from '../files/write-fixed';
 import { suggestionDiff } from '../format/suggestion-diff';
@@ -71,6 +71,9 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     const target = { file: withForwardSlashes(path.resolve(host.cwd, file)), shown: file };
     const source = request.disk.read(target.file);
     if (source.kind !== 'text') throw new Failure(`${file}: cannot be read: ${source.reason}.`);
+    // A deployment file with invalid bytes is linted, but cannot be written. Find that out before another file is changed.
+    const stored = readValidText(target.file);
+    if (stored.kind === 'not text') throw new Failure(`nothing was changed: ${file} is ${stored.reason}. Save it as UTF-8.`);
     const edits = chosen.edits.filter((edit) => (edit.path ?? shown) === file);
     return { target, before: source.text, after: applyEdits(source.text, edits), bom: source.bom };
   });
