@@ -1,5 +1,6 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
+import { maskValues } from '../../../core/text/mask';
 import type { RaceReport } from '../../../lab/race/result';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
