@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, teardown, test } from 'mocha';
-import { EndOfLine, Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
-import { applyCodeAction, applyListedAction, closeAll, open, remove, untilFindings } from './editor';
+import { commands, EndOfLine, Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
+import { applyCodeAction, applyListedAction, closeAll, fileAt, open, remove, untilFindings } from './editor';
 import { fix, fixedVotes, quorum, votes, votesFindings } from './texts';
 
 suite('Documents', () => {
@@ -43,6 +43,33 @@ suite('Documents', () => {
     await closeAll();
     await remove('lib/windows.ex');
   });
+
+  for (const encoding of ['utf8', 'latin1'] as const) {
+    const isValid = encoding === 'utf8';
+    const outcome = isValid ? 'changes a file in UTF-8' : 'leaves a file with invalid bytes alone';
+
+    test(`a preview ${outcome}`, async () => {
+      const uri = fileAt(`${encoding}.txt`);
+      await workspace.fs.writeFile(uri, Buffer.from('# café\n', encoding));
+      const start = { line: 0, character: 0 };
+      const change = { textDocument: { uri: `${uri}`, version: null }, edits: [{ range: { start, end: start }, newText: 'new\n' }] };
+      await commands.executeCommand('_netsplit.previewEdit', { title: 'Add a line', edit: { documentChanges: [change] } });
+      await commands.executeCommand('netsplit.applyProposedChanges');
+      const text = (await workspace.openTextDocument(uri)).getText();
+      await closeAll();
+      await workspace.fs.delete(uri);
+      assert.equal(text.startsWith('new\n'), isValid);
+    });
+
+    test(`netsplit.configure ${outcome}`, async () => {
+      const [uri, before] = [fileAt(`${encoding}/.netsplit.json`), Buffer.from('// café\n{}\n', encoding)];
+      await workspace.fs.writeFile(uri, before);
+      await commands.executeCommand('netsplit.configure', { uri: `${uri}`, change: { cluster: true } });
+      const after = await workspace.fs.readFile(uri);
+      await workspace.fs.delete(fileAt(encoding), { recursive: true });
+      assert.equal(before.equals(after), !isValid);
+    });
+  }
 
   test('rapid edits leave no stale findings', async () => {
     const { document } = await open('lib/burst.ex', votes);
