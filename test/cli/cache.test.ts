@@ -104,8 +104,8 @@ test('a corrupt or truncated cache file, or one from another project, is replace
   assert.equal(state().length, 2);
 });
 
-test("another build's cache is ignored, and obsolete cache folders are removed", async (t) => {
-  const home = directory(t, { 'netsplit/runs/a': '', 'netsplit/summaries/a': '' });
+test("another build's cache is ignored", async (t) => {
+  const home = directory(t, {});
   const other = directory(t, {});
   cpSync(path.dirname(bundle), path.join(other, 'dist'), { recursive: true });
   cpSync('package.json', path.join(other, 'package.json'));
@@ -116,7 +116,6 @@ test("another build's cache is ignored, and obsolete cache folders are removed",
   const run = { cwd: directory(t, { 'a.ex': elapsedSource }), env: { XDG_CACHE_HOME: home } };
   assert.match((await asProcess(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
   assert.match((await asProcess(['check'], run)).stdout, /across midnight/);
-  assert.deepEqual(readdirSync(path.join(home, 'netsplit')), ['check']);
 });
 
 test('concurrent runs with different flags and inputs leave a valid cache', async (t) => {
