@@ -128,7 +128,7 @@ A Raft member remembers each reply for one to two hours, to answer retries. Each
 
 | Code | Limit | Beyond it |
 | --- | --- | --- |
-| The inventory on \`ra\` | 2,000 commands a second, of which 200 may be deliveries of new stock. An order takes two commands. Three members held this rate for 20 minutes. | Not measured. |
+| The inventory on \`ra\` | 2,000 commands a second, of which 200 may be deliveries of new stock. An order takes two commands. With the code of 0.6.0, three members held this rate for 20 minutes. | Not measured. |
 | Other code on \`ra\` or \`followers\` | 200 commands a second, with 3 GB of memory on each member. A lock takes two commands. | Commands time out during a snapshot. |
 | \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The remembered replies need more than 3 GB. |
 | \`delta-crdt\` | 20,000 entries on up to 5 nodes, or 4,000 on up to 20 | Writes time out on a node that has just joined. |
