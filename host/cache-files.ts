@@ -68,6 +68,13 @@ export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = ''
   };
 }
 
+/** Opens the cache files whose names start with `prefix`: in the user's cache folder, or in memory. */
+export type CacheStore = <Stored = StoredCache>(prefix?: string) => CacheFiles<Stored>;
+
+export function userCacheStore({ env, program }: CacheOwner): CacheStore {
+  return (prefix = '') => openCacheFiles({ env, program, prefix });
+}
+
 /** The language server's files. Its bundle cannot read those of the commands, so it has its own beside them. */
 export function openServerStorage(owner: Omit<CacheOwner, 'prefix'>): CacheStorage {
   const files = openCacheFiles({ ...owner, prefix: 'server-' });
@@ -85,8 +92,8 @@ export function openServerStorage(owner: Omit<CacheOwner, 'prefix'>): CacheStora
 }
 
 /** What `decide` has read of one project. It has a file of its own, which is much smaller than that of `check`. */
-export function openWizardStorage({ env, program }: CacheOwner, key: string): MemoStorage {
-  const files = openCacheFiles<StoredMemo>({ env, program, prefix: 'wizard-' });
+export function openWizardStorage(store: CacheStore, key: string): MemoStorage {
+  const files = store<StoredMemo>('wizard-');
   return {
     read: () => files.read(key),
     write(stored) {

@@ -50,6 +50,7 @@ export const longFiles: readonly string[] = [
   'test/unit/core/rules/rewrites.test.ts',
   'test/cli/cache.test.ts',
   'test/cli/cache-commands.test.ts',
+  'test/cli/mcp-cache.test.ts',
   'test/releases/releases.test.ts',
   'test/lsp/robustness.test.ts',
   'test/cli/new-library.test.ts',

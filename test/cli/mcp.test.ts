@@ -4,13 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import test, { type TestContext } from 'node:test';
-import { Client } from '@modelcontextprotocol/sdk/client/index.js';
-import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
-import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
+import test from 'node:test';
 import { flagNameOfArgument, toCommandLineFlags, toolInputSchemas } from '../../cli/src/assistant/arguments';
-import { serve } from '../../cli/src/assistant/server';
 import { verifyAnswer } from '../../cli/src/assistant/verify-answer';
 import { rewordForTool, rewordReportAdvice } from '../../cli/src/assistant/wording';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
@@ -21,40 +16,8 @@ import { probeScript } from '../../doctor/probe/script';
 import { assertBrief } from '../support/brief';
 import { umbrella } from '../support/design-project';
 import { messagesIn } from '../support/messages';
-import { bundle, cleanSource, directory, elapsedSource, mix, netsplit, repository, write } from './netsplit';
-
-interface Answer {
-  readonly text: string;
-  readonly failed: boolean;
-}
-
-type Call = (tool: string, args?: Readonly<Record<string, unknown>>) => Promise<Answer>;
-
-/** Starts the built server in a directory, for as long as the test lasts. */
-function start(t: TestContext, cwd: string, flags: readonly string[] = []) {
-  return connectClient(t, new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
-}
-
-/** Runs the server in this process and connects a client to it. */
-async function connect(t: TestContext, cwd: string) {
-  const [near, far] = InMemoryTransport.createLinkedPair();
-  await serve([cwd], far);
-  return connectClient(t, near);
-}
-
-async function connectClient(t: TestContext, transport: Transport): Promise<{ readonly client: Client; readonly call: Call }> {
-  const client = new Client({ name: 'test', version: '1.0.0' });
-  await client.connect(transport);
-  t.after(() => client.close());
-  return {
-    client,
-    async call(name, args = {}) {
-      const { content, isError } = await client.callTool({ name, arguments: args }, undefined, { timeout: 600_000 });
-      const [part] = content as readonly { readonly type: string; readonly text: string }[];
-      return { text: part?.text ?? '', failed: isError === true };
-    },
-  };
-}
+import { connect, start } from './mcp-client';
+import { cleanSource, directory, elapsedSource, mix, netsplit, repository, write } from './netsplit';
 
 test('the default tools are read-only, and each description says when to use it', async (t) => {
   const { client } = await connect(t, directory(t, {}));

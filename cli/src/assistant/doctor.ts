@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { createDoctor } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
+import type { CacheStore } from '../../../host/cache-files';
 import { withForwardSlashes } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { deploymentSummariesOf, diagnoseFiles, findFileMistakenForLog, readProject } from '../doctor/project';
@@ -17,10 +18,10 @@ import { rewordForTool } from './wording';
 /** The maximum number of causes shown in detail, and of evidence lines per cause. */
 const maxDetailedItems = 3;
 
-export async function diagnose(cwd: string, text?: string, file?: string, probe = false): Promise<string> {
+export async function diagnose(cwd: string, store: CacheStore, text?: string, file?: string, probe = false): Promise<string> {
   if (probe && (text || file)) throw new Failure('`probe` only returns the script. Pass its output as `text`, in another call.');
   if (probe) return probeScript;
-  const run = await openProject(cwd);
+  const run = await openProject(cwd, store);
   const host = { cwd, note: () => undefined };
   if (text === undefined && file === undefined) {
     const project = await readProject(await projectAt('.', cwd, run), host, run);

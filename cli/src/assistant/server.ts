@@ -4,6 +4,7 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import type { Situation } from '../../../design/decide/types';
+import { createMemoryCacheStore } from '../../../host/memory-cache';
 import { Failure } from '../failure';
 import { fileSyntax } from '../lab/file-syntax';
 import { parseArguments } from '../options/arguments';
@@ -38,6 +39,8 @@ export async function serve(args: readonly string[], transport: Transport = new 
   const parsed = parseArguments(args, flags);
   const cwd = path.resolve(parsed.positionals[0] ?? '');
   const consent = parsed.has('allow-run') ? '' : `${consentNeededNotice}\n\n`;
+  // The tools promise to change nothing, so they leave the user's cache folder alone.
+  const store = createMemoryCacheStore();
   const server = new McpServer(
     { name: 'netsplit', version: NETSPLIT_VERSION },
     { instructions: (consent || `${waitNotice}\n\n`) + instructions },
@@ -51,7 +54,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       inputSchema: toolInputSchemas.check,
       annotations: { title: 'Check the code', ...readOnlyAnnotations },
     },
-    toolHandler('check', ({ paths, since, noBaseline }) => check(cwd, paths, since, noBaseline)),
+    toolHandler('check', ({ paths, since, noBaseline }) => check(cwd, store, paths, since, noBaseline)),
   );
 
   server.registerTool(
@@ -73,7 +76,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       inputSchema: toolInputSchemas.review_cluster,
       annotations: { title: 'Review the cluster', ...readOnlyAnnotations },
     },
-    toolHandler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, path, evidence)),
+    toolHandler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, store, path, evidence)),
   );
 
   server.registerTool(
@@ -86,8 +89,8 @@ export async function serve(args: readonly string[], transport: Transport = new 
     },
     toolHandler('decide', ({ full, code, saved, ...situation }) =>
       saved === undefined
-        ? decide(cwd, situation as Situation, { full, code })
-        : reopenDecision(cwd, saved, situation as Situation, { full, code }),
+        ? decide(cwd, situation as Situation, { full, code }, store)
+        : reopenDecision(cwd, saved, situation as Situation, { full, code }, store),
     ),
   );
 
@@ -99,7 +102,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       inputSchema: toolInputSchemas.doctor,
       annotations: { title: 'Diagnose a cluster problem', ...readOnlyAnnotations },
     },
-    toolHandler('doctor', ({ text, path, probe }) => diagnose(cwd, text, path, probe)),
+    toolHandler('doctor', ({ text, path, probe }) => diagnose(cwd, store, text, path, probe)),
   );
 
   registerPrompts(server);

@@ -22,6 +22,7 @@ import { documentMarkdown } from '../../../design/show/document';
 import { reopen } from '../../../design/show/reopen';
 import { type Report, reportOf } from '../../../design/show/report';
 import { leftToYouTitle, warningLines, warningsOf } from '../../../design/show/warnings';
+import type { CacheStore } from '../../../host/cache-files';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -45,9 +46,15 @@ const maxFindingsPerAnswer = 15;
 /** With more findings than this, the answer omits their edits, unless all are in one file. */
 const maxFindingsWithEdits = 5;
 
-export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string, noBaseline = false): Promise<string> {
+export async function check(
+  cwd: string,
+  store: CacheStore,
+  paths: readonly string[] = ['.'],
+  since?: string,
+  noBaseline = false,
+): Promise<string> {
   const past = since === undefined ? undefined : readMergeBaseSnapshot(since, cwd, paths, `since \`${since}\``);
-  const project = await openProject(cwd, past);
+  const project = await openProject(cwd, store, past);
   paths.forEach(project.assertContains);
   const notes: string[] = [];
   const run = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
@@ -103,8 +110,8 @@ function rulePage(id: string): string {
 const reviewDisclaimer =
   'This review does not judge the application’s own protocol, such as its replication or consensus. Read that code, and test it with `race` or `drill`.';
 
-export async function reviewCluster(cwd: string, path = '.', evidence = false): Promise<string> {
-  const project = await openProject(cwd);
+export async function reviewCluster(cwd: string, store: CacheStore, path = '.', evidence = false): Promise<string> {
+  const project = await openProject(cwd, store);
   project.assertContains(path);
   const review = await reviewOf(await projectAt(path, cwd, project), { cwd, note: () => undefined }, project);
   const document = documentOf(review);
@@ -122,20 +129,26 @@ interface DecisionExtras {
  * Returns a short recommendation and the next question, or with `full` the whole evaluation. Answers that follow from the project's files
  * are filled in.
  */
-export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
-  const workspace = workspaceAround(cwd);
+export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}, store?: CacheStore): Promise<string> {
+  const workspace = workspaceAround(cwd, store);
   const project = await mixProjectAt(cwd, workspace);
   const known = situationFromProject(project);
   return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd, workspace);
 }
 
 /** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
-export async function reopenDecision(cwd: string, address: string, changes: Situation, extras: DecisionExtras = {}): Promise<string> {
+export async function reopenDecision(
+  cwd: string,
+  address: string,
+  changes: Situation,
+  extras: DecisionExtras = {},
+  store?: CacheStore,
+): Promise<string> {
   const file = savedDecisionPattern.exec(address)?.[1];
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
   (await openProject(cwd)).assertContains(file);
   const { situations, choices } = loadAnswers(address, cwd);
-  const workspace = workspaceAround(cwd);
+  const workspace = workspaceAround(cwd, store);
   const project = await mixProjectAt(cwd, workspace);
   const texts = situations.map(async (saved, index) => {
     const situation = validateSituation({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });

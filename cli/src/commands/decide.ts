@@ -20,6 +20,7 @@ import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
+import { userCacheStore } from '../../../host/cache-files';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -87,7 +88,7 @@ export const decide = defineCommand({ help, flags, run });
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const { chosenFormat, knowledgeBase, directory, root, named } = readFlags(parsed, host);
-  const workspace = workspaceAround(root, parsed.has('no-cache') ? undefined : host);
+  const workspace = workspaceAround(root, parsed.has('no-cache') ? undefined : userCacheStore(host));
   const project = await mixProjectAt(root, workspace);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);

@@ -10,7 +10,7 @@ import { withOutlook } from '../../../design/code/outlook';
 import { projectFacts } from '../../../design/code/project';
 import { withRequirements } from '../../../design/code/requirements/needs';
 import type { CodeFile, GeneratedCode, MixProjectReader, ProjectFacts } from '../../../design/code/types';
-import { type CacheOwner, openCacheFiles, openWizardStorage } from '../../../host/cache-files';
+import { type CacheStore, openWizardStorage } from '../../../host/cache-files';
 import { withForwardSlashes } from '../../../host/disk';
 import { createDiskMemo, type DiskMemo } from '../../../host/disk-memo';
 import { createCachingDisk } from '../files/disk-snapshot';
@@ -21,17 +21,17 @@ export interface LazyWorkspace extends DiskMemo {
 }
 
 /**
- * An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. With an
- * `owner`, the results are kept in the user's cache.
+ * An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. With a
+ * `store`, the results are kept for later runs.
  */
-export function workspaceAround(root: string, owner?: CacheOwner): LazyWorkspace {
+export function workspaceAround(root: string, store?: CacheStore): LazyWorkspace {
   const umbrella = path.resolve(root, '../..');
   const folder = existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root;
-  const memo = createDiskMemo(owner && openWizardStorage(owner, JSON.stringify([folder, root])));
+  const memo = createDiskMemo(store && openWizardStorage(store, JSON.stringify([folder, root])));
   const open = once(async () => {
     const [{ openCache }, { openWorkspace }] = await Promise.all([import('../cache/index'), import('../lint/open-workspace')]);
     // The cache of `check` is only read: the wizard's findings are about a project that does not exist yet.
-    const cache = owner && openCache(openCacheFiles(owner), folder);
+    const cache = store && openCache(store(), folder);
     return (await openWorkspace(folder, [], { cache, disk: createCachingDisk(memo.disk) })).workspace;
   });
   return { ...memo, open };
