@@ -123,7 +123,8 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       title: sent.title,
       caveats: caveat ? [caveat] : [],
       files: files.sort((a, b) => rank(a) - rank(b)),
-      saves: false,
+      // A later save of only one file would leave half of the edit on disk. Tab stops must be filled in first.
+      saves: files.length > 1 && !documentChanges.some(hasSnippets),
       again: `“${sent.title}”`,
       onApplied: async () => void (caveat?.includes('`netsplit decide --kind cluster`') && offerDiscovery()),
     });

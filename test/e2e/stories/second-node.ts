@@ -21,6 +21,8 @@ const step = story('second node', {
   },
 });
 
+const wizardLinks = { 'Design this…': 'Design: One process per room', 'Connect the nodes…': 'Design: How the nodes find' };
+const saved = (file: string) => readFileSync(path.join(folder, file), 'utf8');
 const confirm = () => dialog().getByRole('button', { name: 'Run', exact: true }).click();
 
 step('Run this on real nodes saves a drill, which fails in plain words', async () => {
@@ -37,18 +39,25 @@ step('Run this on real nodes saves a drill, which fails in plain words', async (
   await workbench.picture('second-node-failure');
 });
 
-step('Apply the fix previews the edit of both files, with its cautions', async () => {
+step('Apply the fix previews the edit of both files, with its cautions, and saves both', async () => {
   await shown().getByRole('button', { name: 'Apply the fix' }).click();
   await workbench.page.locator('.quick-input-list').getByText('Register it once in the cluster').click();
   await workbench.previewTab.waitFor();
   for (const text of ['application.ex', 'one of two copies is killed']) await workbench.preview.getByText(text).first().waitFor();
   await workbench.picture('second-node-preview');
-  await workbench.preview.getByRole('link', { name: 'Design this…' }).waitFor();
+  for (const [name, design] of Object.entries(wizardLinks)) {
+    const tab = workbench.page.getByRole('tab', { name: design });
+    await workbench.preview.getByRole('link', { name }).click();
+    await tab.click({ button: 'middle' });
+    await tab.waitFor({ state: 'hidden' });
+  }
   await workbench.endPreview('Apply');
   await workbench.untilNotified('Nothing connects the nodes yet');
+  assert.match(saved('lib/rooms/room.ex'), /\{:via, :global, /);
+  assert.doesNotMatch(saved('lib/rooms/application.ex'), /Registry/);
 });
 
-step('Verify my fix saves the edit, and says Fixed', async () => {
+step('Verify my fix says Fixed', async () => {
   await workbench.page.getByRole('tab', { name: /^Drill/ }).click();
   await shown().getByRole('button', { name: 'Verify my fix' }).click();
   await confirm();
@@ -57,5 +66,4 @@ step('Verify my fix saves the edit, and says Fixed', async () => {
     .first()
     .waitFor(labTimeout);
   await workbench.picture('second-node-fixed');
-  assert.match(readFileSync(path.join(folder, 'lib/rooms/room.ex'), 'utf8'), /\{:via, :global, /);
 });
