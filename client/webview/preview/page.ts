@@ -65,9 +65,9 @@ ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</di
   });
 }
 
-/** The command that a caveat names becomes a link to the wizard. */
+/** The command that a caveat names becomes a link to the wizard. The link's ellipsis replaces a full stop. */
 const withWizardLinks = (html: string): string =>
-  html.replace(/netsplit decide --kind (\w+)/g, (_, kind: string) => {
+  html.replace(/netsplit decide --kind (\w+)\.?/g, (_, kind: string) => {
     const design: DesignArguments = { answers: { kind } };
     return `<a href="command:${designCommand}?${encodeURIComponent(JSON.stringify([design]))}">${kind === 'cluster' ? connectTitle : 'Design this…'}</a>`;
   });
