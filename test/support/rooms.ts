@@ -20,8 +20,8 @@ export function commitAll(cwd: string): void {
 }
 
 /**
- * Runs the commands of docs/second-node.md in a copy of the example, and compares their output with the page. It leaves out `decide`, which
- * adds a Hex package: test/cli/manual.test.ts runs that.
+ * Runs the commands of docs/second-node.md in a copy of the example, and compares their output with the page. It leaves out `review`, whose
+ * output needs a terminal, and `decide`, which adds a Hex package: test/cli/manual.test.ts runs those.
  */
 export async function followGuide(cwd: string, verifyFlags: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<void> {
   commitAll(cwd);
@@ -29,10 +29,10 @@ export async function followGuide(cwd: string, verifyFlags: readonly string[], e
   const statuses: string[] = [];
   for (const { command, words, shown } of blocks.flatMap(stepsOf)) {
     const [program, name = '', ...args] = words;
-    if (program === 'cd' || name === 'decide') continue;
+    if (program === 'cd' || name === 'review' || name === 'decide') continue;
     const { status, stdout, stderr } = await netsplit(cwd, [name, ...args, ...(name === 'verify' ? verifyFlags : [])], { env });
     assert.ok(shows(shown, stdout), `$ ${command}\n${stdout}${stderr}`);
     statuses.push(`${name} ${status}`);
   }
-  assert.deepEqual(statuses, ['review 0', 'drill 1', 'check 0', 'verify 0', 'drill 1']);
+  assert.deepEqual(statuses, ['drill 1', 'check 0', 'verify 0', 'drill 1']);
 }
