@@ -14,6 +14,9 @@ import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 import { updateCounterSuggestion } from './edits/update-counter';
 
+/** A fix is built with its finding, and reads the step's callers. In a file with more updates, the edits are suggestions, built on request. */
+const maxFixes = 20;
+
 export default {
   id: 'ets-read-modify-write',
   summary: 'An ETS value is read, changed and written back while other processes can do the same.',
@@ -37,7 +40,8 @@ export default {
         counting?.edits.some(({ range }) => contains(range, call.range)) ?? false;
       const isSound = (): boolean =>
         isOnlyWrite(code, file, write.call, [read.call, write.call, ...direct.filter(isCovered).map(({ call }) => call)]);
-      const fix = counting?.isPlain && counting.class === 'fix' && isSound() && { title: counting.title, edits: counting.edits };
+      const isFix = counting?.isPlain && counting.class === 'fix' && shared.length <= maxFixes && isSound();
+      const fix = isFix && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter && writesOnlySums(code, file, counter) ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
