@@ -1,13 +1,13 @@
 /** Decides in which function a racing call must lock a row, and how that function identifies the row. */
 
 import type { ExprInFile } from '../analysis/calls/references';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { type Binding, bindingCreatedBy, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
 import { dependenciesInFileOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
 import type { ObservedStep } from '../lab/race-evidence';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { argumentsOf, maySetFieldInMemory } from '../rules/race/analysis/row-history';
 import { transactionAround } from '../rules/race/edits/locking/effects';
 import { forbidsRowLock } from '../rules/race/edits/locking/query';

@@ -1,13 +1,13 @@
 /** Checks that the project's callers handle an `{:error, changeset}` that an edit introduces. */
 
 import type { ExprInFile } from '../analysis/calls/references';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
 import { isTuple, mayMatch, type Shape, variableShapesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, parentOf } from '../elixir/facts';
 import { type Call, type Clause, callsBelow, containsLabel, descendants, type Expr } from '../elixir/ir';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { isTransaction, isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
 import { definitionCalled, definitionNamed } from '../rules/race/edits/locking/scope';
 import { originOfCall } from '../rules/race/edits/repo-functions';

@@ -1,12 +1,12 @@
 /** Maps the stack trace of a step to the calls in the source, and restores the frames that tail calls have removed. */
 import { lastPart } from '../analysis/sources/project-sources';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import type { Step } from '../analysis/summaries/summary';
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, calledModuleOf, descendants, type Expr } from '../elixir/ir';
 import type { ObservedCall, ObservedFrame, ObservedStep } from '../lab/race-evidence';
 import { libraryModuleOf } from '../libraries/functions';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { reposOf } from '../rules/race/analysis/repos';
 import { type Definition, definitionCalled, definitionNamed, fileAt } from '../rules/race/edits/locking/scope';
 import { lineAt, lineStarts } from '../text/positions';

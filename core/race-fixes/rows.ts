@@ -1,11 +1,12 @@
 /** Maps the rows seen in a run to the variables that hold them, and to the expressions for their keys. */
+
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { type Binding, bindingOf, usesOfPattern } from '../analysis/values/bindings';
 import { argumentPassedBy, definitionOf } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorPairsOf, ancestorsOf, exprsIn, type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable } from '../elixir/ir';
 import type { Evidence, ObservedCall, ObservedStep } from '../lab/race-evidence';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { reloadFunctionOf } from '../rules/race/edits/locking/reload';
 import { contains } from '../text/positions';
 import { isByKey, isRead, type KeyCondition, keyConditionsOf, otherCallOf, staleReadsOf } from './conflicts';

@@ -1,10 +1,10 @@
 /** The project in which a race was seen, with lookups for its schemas and Repos. */
 
 import { lastPart } from '../analysis/sources/project-sources';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import { type Call, type Capture, calledModuleOf, type Expr } from '../elixir/ir';
 import { isDependencyOlderThan, type ProjectFacts } from '../project/project';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { reposOf } from '../rules/race/analysis/repos';
 import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 import type { EditScope } from '../rules/race/edits/locking/scope';

@@ -1,6 +1,7 @@
 /** Builds the candidate for a check-then-insert race: a migration with a unique index, and an insert that handles the conflict. */
 
 import { schemaOf } from '../analysis/stores/queries';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { bindingOf } from '../analysis/values/bindings';
 import { conditionsAt } from '../analysis/values/control-dependence';
 import { bodiesOf, definitionOf, dependenciesInFileOf, onlyCallOf } from '../analysis/values/data-flow';
@@ -24,7 +25,6 @@ import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { wrapArgumentInCall, wrapInCall } from '../lint/edits/pipes';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import { aliasedModuleName, definitionCalled, fileAt } from '../rules/race/edits/locking/scope';
 import { atomListCode, upsertOptions } from '../rules/race/edits/upsert';
 import { elixirString } from '../text/elixir';

@@ -1,13 +1,13 @@
 /** Finds the call that passes a changeset to the Repo, and adds options to that call. */
 
 import { schemaOf } from '../analysis/stores/queries';
+import { isRepoCall } from '../analysis/stores/store-calls';
 import { definitionOf } from '../analysis/values/data-flow';
 import { callsTo } from '../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../elixir/ir';
 import type { ObservedStep } from '../lab/race-evidence';
 import { appendArgument, appendItem } from '../lint/edits/basic';
 import { spliceArguments } from '../lint/edits/code';
-import { isRepoCall } from '../rules/race/analysis/commits';
 import type { TextEdit } from '../text/positions';
 import type { CallPathLink } from './paths';
 import { type Trace, tableOfValue } from './rows';

@@ -20,3 +20,9 @@ export function bodiesCalledBy(code: Code, file: FileFacts, call: Call | Capture
   const def = home && findFunction(home.module, call.name, call.kind === 'call' ? call.args.length : call.arity);
   return home ? bodiesOf(def).map((body) => [body, home.file]) : [];
 }
+
+/** Where an expression is read: its file, and the call that supplies the parameters of its function. */
+export interface Frame {
+  readonly file: FileFacts;
+  readonly caller?: { readonly call: Call; readonly frame: Frame };
+}

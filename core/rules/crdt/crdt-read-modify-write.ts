@@ -1,4 +1,5 @@
 import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
+import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { lostUpdates, type StoreAccesses } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
@@ -6,6 +7,7 @@ import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
+import { forLabUnless } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { counterSuggestions } from './edits/crdt-counter';
 
@@ -20,16 +22,18 @@ export default {
   triggers: { calls: writeFunctions },
 
   *check(file, { project }) {
+    const code = codeAround(file, project);
     for (const { read, write } of lostUpdates(file, deltaCrdtAccessesIn(file))) {
       if (write.call.args.slice(1).some((arg) => containsNodeOrSelf(file, arg))) continue;
       const race = { read: read.call, write: write.call, value: write.value };
       yield rankRaceFinding(file, project, race, {
         range: write.call.range,
-        ...(isSharedCounter(codeAround(file, project), file, race) && { severity: 'warning' }),
+        ...(isSharedCounter(code, file, race) && { severity: 'warning' }),
         message:
           'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per replica, new at each restart, and combine them on read.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],
-        suggestions: () => counterSuggestions(file, read.call, write.call),
+        suggestions: () =>
+          forLabUnless(isOnlyWrite(code, file, write.call, [read.call, write.call]), counterSuggestions(file, read.call, write.call)),
       });
     }
   },

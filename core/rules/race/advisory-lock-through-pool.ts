@@ -1,11 +1,11 @@
 import { type CallSite, callSiteOf, placeOf, stepAt, stepsIn } from '../../analysis/calls/call-graph';
 import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
+import { isRepoCall } from '../../analysis/stores/store-calls';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, labelOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepoCall } from './analysis/commits';
 
 export default {
   id: 'advisory-lock-through-pool',

@@ -1,10 +1,11 @@
 import { schemaOf } from '../../analysis/stores/queries';
+import { isRepoCall } from '../../analysis/stores/store-calls';
 import { lookUpDefinitionData } from '../../analysis/summaries/descriptions';
 import { type Branch, branchesMatchingResultOf, isErrorPattern } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepoCall, readsOneRow } from './analysis/commits';
+import { readsOneRow } from './analysis/commits';
 import { schemasDefinedIn } from './analysis/schemas';
 
 export default {

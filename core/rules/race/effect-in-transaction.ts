@@ -1,11 +1,12 @@
 import { findInExpr, isSiteOfCall, placeOf } from '../../analysis/calls/call-graph';
 import { externalRequestSearch } from '../../analysis/calls/external-effects';
 import { guardAt, lockTakenIn } from '../../analysis/stores/guards';
+import { isRepoCall } from '../../analysis/stores/store-calls';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
 import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepoCall, outermostCallsIn, rowWriteSearch, transactionOf, transactionTextPattern } from './analysis/commits';
+import { outermostCallsIn, rowWriteSearch, transactionOf, transactionTextPattern } from './analysis/commits';
 
 /** The call depth searched if the default depth finds no request. Such a long chain may never run, so its finding is only `info`. */
 const deepSearchLimits = { hops: 5 };

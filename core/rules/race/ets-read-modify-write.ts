@@ -1,4 +1,5 @@
 import { rankRaceFinding } from '../../analysis/ranking';
+import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { stakeOfValue } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
@@ -8,7 +9,6 @@ import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { helperReads } from './analysis/ets-columns';
 import { isCounter, isRate, losesEntries, writesOnlySums } from './analysis/ets-counters';
-import { isOnlyWrite } from './analysis/only-write';
 import { etsAccessesIn, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';

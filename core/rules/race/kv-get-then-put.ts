@@ -1,11 +1,13 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
+import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analysis/stores/accessors';
 import { agentLostUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
 import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { accessorLostUpdates, isAccessorUpdate, isPairedOnlyByInlinedSum } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
+import { redisCommandOf } from '../../analysis/stores/store-calls';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -13,9 +15,8 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { forLabUnless } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
-import { isOnlyWrite } from './analysis/only-write';
 import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
-import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions, redisCommandOf } from './analysis/stores';
+import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions, updatesOverlapping } from './edits/lost-update';
 

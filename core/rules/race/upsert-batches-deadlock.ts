@@ -3,6 +3,7 @@ import { entryPointsOfFunction, isRunByMany, runsConcurrently } from '../../anal
 import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { lockProtecting } from '../../analysis/stores/guards';
 import { productionEntryPointsOf } from '../../analysis/stores/single-writer';
+import { isRepoCall } from '../../analysis/stores/store-calls';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { parameterBehind } from '../../analysis/values/bindings';
@@ -18,7 +19,6 @@ import { firstUpTo } from '../../incremental/caps';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
-import { isRepoCall } from './analysis/commits';
 import { isUniqueWorker } from './analysis/repeated-steps';
 
 export default {

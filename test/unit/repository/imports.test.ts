@@ -86,6 +86,7 @@ const importBoundaries: readonly ImportBoundary[] = [
       'nodes',
       'processes',
       'stores',
+      'steps',
       'replication',
       'servers',
       'conditions',

@@ -16,6 +16,7 @@ import {
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, cacheContentsOf } from '../../../analysis/stores/local-caches';
 import { schemaOf } from '../../../analysis/stores/queries';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Code, codeAround, onceForName } from '../../../analysis/summaries/project-code';
 import { behaviourFromParameter, type Step, type Summary } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
@@ -34,12 +35,6 @@ import {
 } from '../../../libraries/functions';
 import type { UnparsedFile } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-
-/** Whether the call is on an Ecto repo, such as `Shop.Repo.transaction` or `repo.update`. */
-export function isRepoCall(call: Call): boolean {
-  if (call.receiver) return isVariable(call.receiver, 'repo');
-  return libraryModuleOf(call.module) === 'Ecto.Repo';
-}
 
 export const readsOneRow = (call: Call): boolean => isRepoCall(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 

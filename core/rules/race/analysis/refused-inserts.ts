@@ -4,6 +4,7 @@ import { callSitesIn, runsArgumentAs, stepAt } from '../../../analysis/calls/cal
 import { bodiesCalledBy } from '../../../analysis/calls/callees';
 import { findOnSomeCallPath } from '../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../analysis/solver/flow';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { argumentPassedBy, calledFunction } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
@@ -12,7 +13,6 @@ import type { FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr } from '../../../elixir/ir';
 import { noteDepth } from '../../../incremental/caps';
 import { changesetModule, changesetSteps, structBuilders } from '../../../libraries/ecto';
-import { isRepoCall } from './commits';
 import { repoInsertPattern } from './repo-conditional-inserts';
 
 /**

@@ -3,6 +3,7 @@
 import { calleesOf, enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { queryOf } from '../../../analysis/stores/queries';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
@@ -24,7 +25,7 @@ import {
 } from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepoCall, readsOneRow } from './commits';
+import { readsOneRow } from './commits';
 
 interface RowLookup {
   readonly repo: string | undefined;

@@ -1,5 +1,6 @@
 /** The project's Ecto Repos, the modules that forward to them, and the row locks that their databases have. */
 import { guardAt } from '../../../analysis/stores/guards';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { generatesFunction } from '../../../analysis/summaries/generated-functions';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { ancestorsOf, exprsIn, type FileFacts } from '../../../elixir/facts';
@@ -7,7 +8,6 @@ import { atomOrTagOf, type Call, calledModuleOf, type Expr, isAlias, isAtom, key
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
-import { isRepoCall } from './commits';
 
 const drivers = { Postgres: 'postgrex', MyXQL: 'myxql', SQLite3: 'ecto_sqlite3', Tds: 'tds' } as const;
 

@@ -1,5 +1,6 @@
 /** Finds checks in Elixir code that guard a change to a numeric Ecto field, and the increments that rely on them. */
 
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, pathInPatternOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
@@ -27,7 +28,6 @@ import {
   stringValue,
   valueOfPair,
 } from '../../../elixir/ir';
-import { isRepoCall } from './commits';
 
 /** Returns the conditions before a write that compare the field, directly or in a project function. */
 export function fieldChecksBefore(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {

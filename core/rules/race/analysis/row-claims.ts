@@ -1,6 +1,7 @@
 /** Finds code that runs only after a claim: a conditional Ecto update that succeeds for just one of two concurrent requests. */
 
 import { queryClausesOf } from '../../../analysis/stores/queries';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { boundTo, parameterIndexOf } from '../../../analysis/values/bindings';
 import { alwaysAborts, conjunctsOf } from '../../../analysis/values/control-dependence';
 import { clausesCalledBy, reachedFrom, resultsOf, sameValue } from '../../../analysis/values/data-flow';
@@ -17,7 +18,6 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
-import { isRepoCall } from './commits';
 import { isFalsifiedBy, type Transition } from './row-transitions';
 import { literalTextOf } from './row-updates';
 

@@ -1,6 +1,7 @@
 /** Finds the columns that an Ecto update sets. This reads other files, so it is used only for building edits. */
 
-import { bodiesCalledBy } from '../../../analysis/calls/callees';
+import { bodiesCalledBy, type Frame } from '../../../analysis/calls/callees';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { inputsOf, resultsOf } from '../../../analysis/values/data-flow';
@@ -9,13 +10,6 @@ import { type Call, callsBelow, type Expr, stringValue } from '../../../elixir/i
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { isOneOf } from '../../../text/one-of';
-import { isRepoCall } from './commits';
-
-/** Where an expression is read: its file, and the call that supplies the parameters of its function. */
-export interface Frame {
-  readonly file: FileFacts;
-  readonly caller?: { readonly call: Call; readonly frame: Frame };
-}
 
 type Columns = readonly (string | undefined)[];
 

@@ -2,6 +2,7 @@
 
 import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { defineFlow } from '../../../analysis/solver/flow';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { callBehind } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
@@ -11,7 +12,6 @@ import { returnedBy } from '../../../analysis/values/flow/containers';
 import { accessPathOf, everythingButFields, type Selectors, stripPathPrefix, withPath } from '../../../analysis/values/flow/parts';
 import { type FileFacts, type FunctionDef, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
-import { isRepoCall } from './commits';
 import { fieldChecksBefore, readsField } from './row-checks';
 
 /** Whether code may set a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */

@@ -1,5 +1,6 @@
 /** Finds Ecto updates that change a row's state without checking in the database that it still has the state that was read. */
 
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
 import { alwaysAborts, stepsMatchedAt } from '../../../analysis/values/control-dependence';
@@ -8,7 +9,7 @@ import { ancestorPairsOf, ancestorsOf, collect, type FileFacts, functionClauseOf
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepoCall, readsOneRow } from './commits';
+import { readsOneRow } from './commits';
 import { literalTextOf, resolveUpToLoad, updatesBy } from './row-updates';
 
 export interface Transition {

@@ -7,6 +7,7 @@ import { leadsToEffect } from '../../../analysis/calls/call-graph';
 import { isRunByMany } from '../../../analysis/processes/entry-points';
 import { defineFlow } from '../../../analysis/solver/flow';
 import { rowReadEffects } from '../../../analysis/stores/local-caches';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
@@ -29,7 +30,7 @@ import { type Call, calledName, descendants, type Expr, type Field, pairsOf, str
 import { ectoFunctions, isMulti } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepoCall, readsOneRow } from './commits';
+import { readsOneRow } from './commits';
 import { fieldOf } from './row-checks';
 
 interface Addition {

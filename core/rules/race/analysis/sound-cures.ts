@@ -1,15 +1,15 @@
 /** Decides which cures of a lost update in a row are known to be right without a run. `step-effects.ts` says what can go wrong. */
 
 import type { ExprInFile } from '../../../analysis/calls/references';
+import { type Step, stepAround, writesOf } from '../../../analysis/steps/step-effects';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf, testOutcomesAt } from '../../../analysis/values/control-dependence';
 import { dependenciesInFileOf, dependsOn } from '../../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { isRepoCall } from './commits';
 import { fieldChecksBefore, readsField } from './row-checks';
 import { columnsSetBy } from './row-columns';
-import { type Step, stepAround, writesOf } from './step-effects';
 
 export interface RowSum {
   readonly update: Call;

@@ -2,15 +2,15 @@
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
 import { isSumOf, type LostUpdate, type StoreAccesses } from '../../../analysis/stores/lost-updates';
+import { redisCommandOf } from '../../../analysis/stores/store-calls';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf } from '../../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
-import { isRepoCall } from './commits';
 
 export function etsAccessesIn(file: FileFacts): StoreAccesses {
   return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap(
@@ -70,13 +70,6 @@ function libraryAccessOf(call: Call): StoreAccesses {
   return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
 }
 
-/** Parses the Redis command passed to Redix or to a project's wrapper around it. */
-export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb: string; readonly words: readonly Expr[] } | undefined {
-  const list = args.map((arg) => definitionOf(file, arg)).find((arg) => arg.kind === 'list');
-  const verb = list?.kind === 'list' ? stringValue(list.items[0])?.toUpperCase() : undefined;
-  return list?.kind === 'list' && verb ? { verb, words: list.items } : undefined;
-}
-
 const redisCommandTable = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
 
 /** Parses a Redis command as a store access. For hash commands, the hash is the store and its field is the key. */
@@ -101,7 +94,3 @@ export function atomicAdviceOf(file: FileFacts, { read, write }: LostUpdate): st
   if (!/command!?$/.test(write.call.name) || !redisCommandOf(file, write.call)) return libraryFunctionOf(write.call)?.atomic;
   return isSumOf(file, write.value, read.call) ? '`INCRBY`, or a Lua script' : 'a Lua script, or `WATCH` with `MULTI`';
 }
-
-/** Whether both call the same key-value library, and so may use the same key. A Repo's rows are told apart by their schemas. */
-export const usesSameStore = (a: Expr, b: Expr | undefined): boolean =>
-  a.kind === 'call' && b?.kind === 'call' && a.module !== undefined && a.module === b.module && !isRepoCall(a);

@@ -1,6 +1,7 @@
 /** Helpers for generating queries: how to refer to `Ecto.Query` macros and to a row's schema. */
 
 import { schemaOf } from '../../../analysis/stores/queries';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { lookUpDefinitionData } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
@@ -10,7 +11,6 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { writtenModuleOf } from '../../../lint/edits/code';
 import { addDirective } from '../../../lint/edits/definitions';
 import type { TextEdit } from '../../../text/positions';
-import { isRepoCall } from '../analysis/commits';
 import { schemasDefinedIn } from '../analysis/schemas';
 
 /** The name to call, and the edits that make it available: a directive, or a private function. */

@@ -1,3 +1,4 @@
+import { redisCommandOf } from '../../../analysis/stores/store-calls';
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
@@ -5,7 +6,6 @@ import { isSigil, replace } from '../../../lint/edits/basic';
 import { codeOf, codeRangeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
-import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
 import { type Increment, incrementSuggestion } from './increment';
 import type { LostUpdateContext } from './update-function';

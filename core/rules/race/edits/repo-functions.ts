@@ -3,6 +3,7 @@
  * hand-written `UserRepo` can cache its reads, or ignore the options that the edit adds.
  */
 import { forwardTargetsOf } from '../../../analysis/sources/repo-modules';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, findModule, parentOf } from '../../../elixir/facts';
@@ -12,7 +13,6 @@ import { libraryModuleOf } from '../../../libraries/functions';
 import { repos } from '../../../libraries/web-servers';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
-import { isRepoCall } from '../analysis/commits';
 import { reposOf } from '../analysis/repos';
 import { definitionNamed, type EditScope, fileAt } from './locking/scope';
 

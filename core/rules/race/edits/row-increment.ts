@@ -1,6 +1,7 @@
 /** Rewrites an Ecto update as an increment in the database, using `update_all` and `inc:`. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { boundTo } from '../../../analysis/values/bindings';
 import { dependenciesOf, sameValue } from '../../../analysis/values/data-flow';
@@ -40,7 +41,6 @@ import { caseCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
-import { isRepoCall } from '../analysis/commits';
 import { fieldOf, type Guard, guardOf, readsField, type UnguardedIncrement } from '../analysis/row-checks';
 import type { FieldUpdate } from '../analysis/row-updates';
 import { queryMacro, schemaOfRow } from './ecto-query';

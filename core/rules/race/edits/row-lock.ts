@@ -3,6 +3,7 @@
 import { defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Binding, bindingCreatedBy, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import {
   bodiesOf,
@@ -33,7 +34,7 @@ import { criticalStatementsOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-import { isRepoCall, readsOneRow, sendsHttpResponse } from '../analysis/commits';
+import { readsOneRow, sendsHttpResponse } from '../analysis/commits';
 import { databaseOf, type LockMode, lockModeOf } from '../analysis/repos';
 import { fieldOf } from '../analysis/row-checks';
 import { maySetFieldInMemory } from '../analysis/row-history';

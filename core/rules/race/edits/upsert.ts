@@ -4,6 +4,7 @@ import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { mayRunInside } from '../../../analysis/solver/call-paths';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { schemaOf } from '../../../analysis/stores/queries';
+import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import {
   branchesOf,
@@ -25,7 +26,6 @@ import { caseCode } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { isDependencyOlderThan, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-import { isRepoCall } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 import { scopeAround } from './locking/scope';
 import { originOfCall, relyingOnEcto } from './repo-functions';

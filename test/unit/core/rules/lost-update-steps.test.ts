@@ -245,13 +245,18 @@ test("no edit of a store's counter whose old value a caller or a plug may test",
   assert.deepEqual(offered, [[true], [false], [false]]);
 });
 
-test('an ETS counter gets its edit only if the step records nothing else', () => {
-  const hasEdit = (caller: string): boolean => {
-    const bonus = 'def add(user) do\n[{_, sum}] = :ets.lookup(:wallets, user)\n:ets.insert(:wallets, {user, sum + 100})\n:ok\nend';
-    const [finding] = findingsOf('ets-read-modify-write', { ...moduleFile('Depot.Bonus', bonus), ...moduleFile('Depot.Hook', caller) });
-    assert.ok(finding);
-    return finding.fix !== undefined || (finding.suggestions?.().some((suggestion) => suggestion.class !== 'lab') ?? false);
-  };
-  assert.ok(hasEdit('def claim(user), do: Depot.Bonus.add(user)'));
-  assert.ok(!hasEdit('def claim(user), do: :ets.member(:claimed, user) or (Depot.Bonus.add(user) && :ets.insert(:claimed, {user}))'));
-});
+for (const [rule, sum] of Object.entries({
+  'ets-read-modify-write': '[{_, sum}] = :ets.lookup(:wallets, user)\n:ets.insert(:wallets, {user, sum + 100})',
+  'mnesia-dirty-read-modify-write': '[{_, _, sum}] = :mnesia.dirty_read(:wallets, user)\n:mnesia.dirty_write({:wallets, user, sum + 100})',
+  'crdt-read-modify-write': 'DeltaCrdt.put(Wallets, user, (DeltaCrdt.get(Wallets, user) || 0) + 100)',
+}))
+  test(`${rule} offers its edit only if the step records nothing else`, () => {
+    const hasEdit = (caller: string): boolean => {
+      const bonus = moduleFile('Depot.Bonus', `def add(user) do\n${sum}\n:ok\nend`);
+      const [finding] = findingsOf(rule, { ...bonus, ...moduleFile('Depot.Hook', caller) });
+      assert.ok(finding);
+      return finding.fix !== undefined || (finding.suggestions?.().some((suggestion) => suggestion.class !== 'lab') ?? false);
+    };
+    assert.ok(hasEdit('def claim(user), do: Depot.Bonus.add(user)'));
+    assert.ok(!hasEdit('def claim(user), do: :ets.member(:claimed, user) or (Depot.Bonus.add(user) && :ets.insert(:claimed, {user}))'));
+  });

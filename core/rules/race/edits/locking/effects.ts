@@ -1,12 +1,13 @@
 /** Finds transactions, and the side effects that a rollback cannot undo: mail, requests, broadcasts and cache invalidations. */
 import { libraryEntryOf } from '../../../../analysis/calls/call-graph';
+import { isRepoCall } from '../../../../analysis/stores/store-calls';
 import { bodiesOf, clausesCalledBy } from '../../../../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor } from '../../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../../../elixir/ir';
 import { serviceClientModules } from '../../../../libraries/functions';
 import type { LibraryFunction } from '../../../../libraries/library';
 import { contains } from '../../../../text/positions';
-import { isRepoCall, transactionOf } from '../../analysis/commits';
+import { transactionOf } from '../../analysis/commits';
 import { type Definition, definitionCalled, type EditScope } from './scope';
 
 /** The innermost call that runs `e` in a transaction. */

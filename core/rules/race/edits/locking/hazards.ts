@@ -1,6 +1,7 @@
 /** Finds what can go wrong when code moves into a transaction or under a lock. */
 import { libraryEntryOf } from '../../../../analysis/calls/call-graph';
 import { isInTask } from '../../../../analysis/processes/entry-points';
+import { isRepoCall } from '../../../../analysis/stores/store-calls';
 import { definitionOf, precedes, reachedFrom, resultsOf } from '../../../../analysis/values/data-flow';
 import { wholeValueVariables } from '../../../../analysis/values/pattern-matching';
 import { branchesMatchingResultOf, isResultUsed, listGivenTo } from '../../../../analysis/values/result-branches';
@@ -18,7 +19,7 @@ import {
 import { serviceClientModules } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
-import { isRepoCall, transactionOf } from '../../analysis/commits';
+import { transactionOf } from '../../analysis/commits';
 import { isUnconstrainedWrite } from './constraints';
 import {
   callsTransactionHelper,

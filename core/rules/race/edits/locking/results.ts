@@ -1,13 +1,14 @@
 /** Classifies the values that code can return, to decide when a transaction around it commits or rolls back. */
 
 import { defineCallSearch, findInExpr } from '../../../../analysis/calls/call-graph';
+import { isRepoCall } from '../../../../analysis/stores/store-calls';
 import { bindingOf } from '../../../../analysis/values/bindings';
 import { bodiesOf, branchesOf, exprsRunBy } from '../../../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../../../elixir/facts';
 import { atomOrTagOf, type Call, calledModuleOf, descendants, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
 import { hasAnyEffect } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
-import { isRepoCall, rowWriteSearch } from '../../analysis/commits';
+import { rowWriteSearch } from '../../analysis/commits';
 import { mayBeOnRepo, originOfCall } from '../repo-functions';
 import { isUnconstrainedWrite } from './constraints';
 import { isRaiseThrowOrExit, transactionAround } from './effects';

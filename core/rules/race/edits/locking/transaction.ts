@@ -1,3 +1,4 @@
+import { isRepoCall } from '../../../../analysis/stores/store-calls';
 import { usesVariableBoundIn } from '../../../../analysis/values/bindings';
 import { isResultUsed, statementsAfter } from '../../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../../../elixir/facts';
@@ -9,7 +10,6 @@ import { criticalStatementsOf } from '../../../../lint/edits/sections';
 import { isDependencyOlderThan } from '../../../../project/project';
 import { isOneOf } from '../../../../text/one-of';
 import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../../../../text/positions';
-import { isRepoCall } from '../../analysis/commits';
 import { hasRepoFunction, repoBehind } from '../../analysis/repos';
 import { opensTransaction, originOfFunction, usesEctoRepo } from '../repo-functions';
 import { splitOffEffects } from './effect-split';

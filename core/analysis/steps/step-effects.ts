@@ -5,12 +5,12 @@
  * happen only once, and such a step has to record that it happened. So an edit must know each of the step's reads and writes.
  */
 
-import { mayHaveHiddenCallers } from '../../../analysis/calls/hidden-callers';
-import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { precedes, reachedFrom } from '../../../analysis/values/data-flow';
-import { ancestorsOf, exprsIn, type FunctionDef, functionClauseOf, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import { ancestorsOf, exprsIn, type FunctionDef, functionClauseOf, parentOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { mayHaveHiddenCallers } from '../calls/hidden-callers';
+import { type ExprInFile, referencesTo } from '../calls/references';
+import type { Code } from '../summaries/project-code';
+import { precedes, reachedFrom } from '../values/data-flow';
 import { type CallEffect, isInvocation, maxFunctions, runOf } from './call-effects';
 import { mayAdmitOnce } from './once-only-gates';
 import { mayHaveSender } from './senders';

@@ -1,10 +1,10 @@
 /** Decides whether code runs for a message, a job or an event. Its senders are callers too, and they cannot be listed. */
 
-import { callersOfFunction, summaryAround } from '../../../analysis/calls/call-graph';
-import type { ExprInFile } from '../../../analysis/calls/references';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { enclosing, functionClauseOf } from '../../../elixir/facts';
-import { knownBehaviours } from '../../../libraries/functions';
+import { enclosing, functionClauseOf } from '../../elixir/facts';
+import { knownBehaviours } from '../../libraries/functions';
+import { callersOfFunction, summaryAround } from '../calls/call-graph';
+import type { ExprInFile } from '../calls/references';
+import type { Code } from '../summaries/project-code';
 
 /** The callbacks that a client starts, in a behaviour that serves clients. */
 const clientCallbacks = /^(?:call|mount|handle_params|handle_event|join|handle_in|websocket_handle)$/;

@@ -1,16 +1,16 @@
 /** Decides whether an Ecto insert is known to change no existing row. This reads other files, so it is used only for building edits. */
 
-import { bodiesCalledBy } from '../../../analysis/calls/callees';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { parameterBehind } from '../../../analysis/values/bindings';
-import { branchEndsOf, definitionOf, directDefinitionsOf, resultsOf } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, keywordValue, labelOf } from '../../../elixir/ir';
-import { countSteps } from '../../../elixir/step-budget';
-import { changesetSteps, isMulti } from '../../../libraries/ecto';
-import { isOneOf } from '../../../text/one-of';
-import { isRepoCall } from './commits';
-import type { Frame } from './row-columns';
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, type Expr, isAtom, keywordValue, labelOf } from '../../elixir/ir';
+import { countSteps } from '../../elixir/step-budget';
+import { changesetSteps, isMulti } from '../../libraries/ecto';
+import { isOneOf } from '../../text/one-of';
+import type { Frame } from '../calls/callees';
+import { bodiesCalledBy } from '../calls/callees';
+import { isRepoCall } from '../stores/store-calls';
+import type { Code } from '../summaries/project-code';
+import { parameterBehind } from '../values/bindings';
+import { branchEndsOf, definitionOf, directDefinitionsOf, resultsOf } from '../values/data-flow';
 
 type Test = (e: Expr, frame: Frame) => boolean;
 

@@ -1,17 +1,16 @@
 /** Decides whether a plug or a hook may let a step through only once. It would have to test a record that the same request writes. */
 
-import { type Gate, gatesBefore } from '../../../analysis/calls/gates';
-import type { ExprInFile } from '../../../analysis/calls/references';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { branchesAround, resultsOf } from '../../../analysis/values/data-flow';
-import { functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { descendants, type Expr, isAtom, labelOf, tagOf } from '../../../elixir/ir';
-import { isMulti } from '../../../libraries/ecto';
-import { jobSchema } from '../../../libraries/oban';
+import { functionClauseOf, moduleOf } from '../../elixir/facts';
+import { descendants, type Expr, isAtom, labelOf, tagOf } from '../../elixir/ir';
+import { isMulti } from '../../libraries/ecto';
+import { jobSchema } from '../../libraries/oban';
+import { type Gate, gatesBefore } from '../calls/gates';
+import type { ExprInFile } from '../calls/references';
+import { isRepoCall, usesSameStore } from '../stores/store-calls';
+import type { Code } from '../summaries/project-code';
+import { branchesAround, resultsOf } from '../values/data-flow';
 import { type CallEffect, type Run, runOf } from './call-effects';
-import { isRepoCall } from './commits';
 import { associationsIn, type Schemas, schemasOfPlainInsert } from './plain-inserts';
-import { usesSameStore } from './stores';
 
 /** `effects` are those of the step at `sites`, which adds to `fields`. */
 export function mayAdmitOnce(code: Code, sites: readonly ExprInFile[], effects: readonly CallEffect[], fields: readonly string[]): boolean {

@@ -1,10 +1,10 @@
 /** Decides whether an edit of a lost update in a key-value store is known to be right without a run. `step-effects.ts` says why. */
 
-import type { Code } from '../../../analysis/summaries/project-code';
-import type { FileFacts } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import type { FileFacts } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
+import { usesSameStore } from '../stores/store-calls';
+import type { Code } from '../summaries/project-code';
 import { stepAround, writesOf } from './step-effects';
-import { usesSameStore } from './stores';
 
 /**
  * Whether the step of `write` writes nothing but the calls in `own`, which one edit covers. The edit does not cover an earlier read of the

@@ -1,19 +1,18 @@
 /** Follows calls into the project's functions, and classifies those that leave it by what they do to stored state. */
 
-import { libraryEntryOf } from '../../../analysis/calls/call-graph';
-import { bodiesCalledBy } from '../../../analysis/calls/callees';
-import type { ExprInFile } from '../../../analysis/calls/references';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { utilityModules } from '../../../analysis/summaries/summary';
-import { parameterBehind } from '../../../analysis/values/bindings';
-import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Capture, calledName, descendants, type Expr } from '../../../elixir/ir';
-import { countSteps } from '../../../elixir/step-budget';
-import { builderModules, changesetSteps, repoModule } from '../../../libraries/ecto';
-import { responseModules } from '../../../libraries/phoenix';
-import { isRepoCall } from './commits';
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, type Capture, calledName, descendants, type Expr } from '../../elixir/ir';
+import { countSteps } from '../../elixir/step-budget';
+import { builderModules, changesetSteps, repoModule } from '../../libraries/ecto';
+import { responseModules } from '../../libraries/phoenix';
+import { libraryEntryOf } from '../calls/call-graph';
+import { bodiesCalledBy } from '../calls/callees';
+import type { ExprInFile } from '../calls/references';
+import { isRepoCall, redisCommandOf } from '../stores/store-calls';
+import type { Code } from '../summaries/project-code';
+import { utilityModules } from '../summaries/summary';
+import { parameterBehind } from '../values/bindings';
 import { schemasOfPlainInsert } from './plain-inserts';
-import { redisCommandOf } from './stores';
 
 export interface CallEffect {
   readonly kind: 'reads' | 'inserts' | 'changes' | 'broadcasts' | 'unknown';
