@@ -61,7 +61,7 @@ test('a deployment file with invalid bytes is checked, but never changed', async
   const cwd = directory(t, { ...clustered, Dockerfile: bytes });
   assert.match((await netsplit(['check'], { cwd })).stdout, /^Dockerfile:3:5: \w+\[shutdown-signal-lost/m);
   const { status, stderr } = await netsplit(applying, { cwd });
-  assert.match(stderr, /cannot be written: it is not UTF-8 \(invalid byte on line 1\)/);
+  assert.match(stderr, /nothing was changed: Dockerfile is not UTF-8 \(invalid byte on line 1\)/);
   assert.deepEqual([status, readFileSync(path.join(cwd, 'Dockerfile'))], [2, bytes]);
 });
 
