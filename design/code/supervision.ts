@@ -111,6 +111,8 @@ function childrenIn(code: string) {
       ? pipedInto(code, start.index)
       : splitTopLevel(code, statementFrom(code, start.index + start[0].length));
   if (start && !argument) return undefined;
+  // `Supervisor.start_link(Module, argument)` takes its children from that module's `init/1`.
+  if (argument && /^(?:__MODULE__|[A-Z]\w*)(?:\.[A-Z]\w*)*$/.test(slice(code, argument))) return undefined;
   const variable = argument ? /^[a-z]\w*$/.exec(slice(code, argument))?.[0] : 'children';
   const assignments = [...code.slice(0, start?.index).matchAll(new RegExp(`^[ \\t]*${variable}[ \\t]*=(?![=~>])`, 'gm'))];
   const assignment = variable === undefined ? undefined : assignments.at(-1);

@@ -688,3 +688,9 @@ test('mix.exs ignores the drill file, and a note is left only where it cannot be
     [false, true],
   );
 });
+
+test('a supervisor that is started by its module gets no children in that call', () => {
+  const added = (first: string) => withChildren(`def start(_, _), do: Supervisor.start_link(${first}, name: Top)`, ['Shop.Jobs'], []);
+  assert.deepEqual(['Shop.Supervisor', '__MODULE__'].map(added), [undefined, undefined]);
+  assert.match(added('Shop.Children.all()') ?? '', /Enum\.concat\(Shop\.Children\.all\(\), \[Shop\.Jobs\]\)/);
+});
