@@ -126,7 +126,7 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       // A later save of only one file would leave half of the edit on disk. Tab stops must be filled in first.
       saves: files.length > 1 && !documentChanges.some(hasSnippets),
       again: `“${sent.title}”`,
-      onApplied: async () => void (caveat?.includes('`netsplit decide --kind cluster`') && offerDiscovery()),
+      onApplied: async () => void (caveat?.includes('decide --kind cluster') && offerDiscovery()),
     });
   });
 }
