@@ -19,7 +19,8 @@ export function mayHaveSender(code: Code, [e, file]: ExprInFile): boolean {
   if (messageCallbacks.test(def.name)) return true;
   const behaviour = knownBehaviours.get(fn.behaviour ?? '');
   if (behaviour) return !behaviour.per || (def.callback !== undefined && !clientCallbacks.test(def.name));
-  // What the project does not call may be a callback of a library that is not known.
-  const mayBeCallback = code.moduleNamed(fn.module)?.hasUnknownCallbacks === true && !def.module.schema;
+  // What the project does not call may be a callback of a library that is not known. An Agent has no callbacks.
+  const adopted = [...def.module.uses.map(({ module }) => module), ...def.module.behaviours];
+  const mayBeCallback = !def.module.schema && adopted.some((module) => module !== 'Agent' && !knownBehaviours.has(module));
   return mayBeCallback && callersOfFunction(code, fn).length === 0;
 }

@@ -260,3 +260,5 @@ for (const [rule, sum] of Object.entries({
     assert.ok(hasEdit('def claim(user), do: Depot.Bonus.add(user)'));
     assert.ok(!hasEdit('def claim(user), do: :ets.member(:claimed, user) or (Depot.Bonus.add(user) && :ets.insert(:claimed, {user}))'));
   });
+
+check('an uncalled function of an Agent is no callback', true, ['use Agent\ndef pay(id), do: Depot.Wallets.credit(id)']);
