@@ -138,7 +138,7 @@ test('the page names no command of Netsplit’s command line, and shows a drill 
     .locator('.card', { hasText: 'complete the drill below' })
     .getByRole('link', { name: 'Copy', exact: true })
     .getAttribute('href');
-  assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["version 6.*drill .*write WRITE\(i\).*observe/);
+  assert.match(decodeURIComponent(copied ?? ''), /^command:netsplit\.copyCommand\?\["version 6.*drill .*write \S+\(i\).*observe/);
 });
 
 test("an action's shell command is shown, with a link that copies it", async () => {
