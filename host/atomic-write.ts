@@ -117,7 +117,7 @@ function isOtherLiveProcess(id: number): boolean {
 function writeNew(file: string, bytes: Buffer): void {
   const descriptor = openSync(file, 'wx', 0o600);
   try {
-    for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at);
   } finally {
     closeSync(descriptor);
   }

@@ -51,7 +51,7 @@ export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterSca
   const stack: OpenDelimiter[] = [];
   const scan: DelimiterScan = { text, stack, multiline: undefined };
   let depth = 0;
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const open = stack.at(-1);
     const pattern = open?.inside ?? codeToken;
     pattern.lastIndex = position;

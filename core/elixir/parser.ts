@@ -174,7 +174,7 @@ function isDefinitionAt(text: string, lineStart: number): boolean {
 
 /** Returns the start of the nearest `def` or `defp` line above the line of `offset`, or 0 if there is none. */
 function definitionBefore(text: string, offset: number): number {
-  for (let end = text.lastIndexOf('\n', offset - 1); end > 0; ) {
+  for (let end = text.lastIndexOf('\n', offset - 1); end > 0;) {
     end = text.lastIndexOf('\n', end - 1);
     if (isDefinitionAt(text, end + 1)) return end + 1;
   }

@@ -183,7 +183,7 @@ export function createReader(walker: CursorExports, language: Language): TreeRea
  * Returns the offset of the last token in the first error node. The node's start would mislead, since it may begin with valid definitions.
  */
 function firstErrorIn(tree: Tree): number {
-  for (let node = tree.rootNode; ; ) {
+  for (let node = tree.rootNode; ;) {
     const inner = node.children.find((child) => child.hasError);
     if (!inner) return (node.lastChild ?? node).startIndex;
     node = inner;

@@ -28,7 +28,7 @@ export function compileGlob(glob: string): (path: string) => boolean {
 
 function parse(text: string): MatchStep {
   const steps: MatchStep[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const [step, length] =
       parseGroup(text, at) ?? parseBraces(text, at) ?? parseCharacterClass(text, at) ?? parseWildcardOrLiteral(text, at);
     steps.push(step);

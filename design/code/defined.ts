@@ -10,7 +10,7 @@ const readBatchSize = 64;
 export async function readDefinedNames({ list, read, peek = read }: MixProjectReader, migrationsFolder: string): Promise<DefinedNames> {
   const sources: string[] = [];
   let folders = ['lib', 'test/support'];
-  for (let listed = 0; folders.length > 0 && sources.length < maxPathsRead; ) {
+  for (let listed = 0; folders.length > 0 && sources.length < maxPathsRead;) {
     listed += folders.length;
     const paths = (await inBatches(folders, async (folder) => (await list(folder)).map((name) => `${folder}/${name}`))).flat();
     sources.push(...paths.filter((path) => path.endsWith('.ex')));

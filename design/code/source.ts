@@ -41,7 +41,7 @@ export function nextLiteral(text: string, from: number): Range | undefined {
 
 function interpolationEnd(text: string, from: number): number {
   let at = from;
-  for (let depth = 1; at < text.length && depth > 0; ) {
+  for (let depth = 1; at < text.length && depth > 0;) {
     const letter = text.charAt(at);
     depth += letter === '{' ? 1 : letter === '}' ? -1 : 0;
     at = letter === '"' ? (nextLiteral(text, at)?.end ?? text.length) : at + 1;

@@ -7,7 +7,7 @@ const alignToFourBytes = (size: number) => Math.ceil(size / 4) * 4;
 
 export function chunksOf(beam: Buffer): Chunks {
   const chunks = new Map<string, Buffer>();
-  for (let at = 12; at < beam.length; ) {
+  for (let at = 12; at < beam.length;) {
     const size = beam.readUInt32BE(at + 4);
     chunks.set(beam.toString('latin1', at, at + 4), beam.subarray(at + 8, at + 8 + size));
     at += 8 + alignToFourBytes(size);

@@ -186,7 +186,7 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
   const mirror = new Mirror({ home, root, build, deps, whole, skipped, overlay: variant?.overlay, signal: run.signal });
   const flags = [...(runsTests ? ['--then-test'] : []), ...(variant ? [] : [`--from=${userBuildOf(run, root, mixEnv)}`])];
   // Only Mix knows where the dependencies are. If it reports some that the mirror lacks, copy them and compile again.
-  for (let sources = mirror.sources; ; ) {
+  for (let sources = mirror.sources; ;) {
     await mirror.update(sources);
     if (repository) await cloneRepository(run, mirror, repository, variant?.commit);
     const layout = { ...layoutOf(mirror, root, build, repository, foreign), ...variant?.layout };

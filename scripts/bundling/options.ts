@@ -15,7 +15,7 @@ const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 const baseOptions = {
   absWorkingDir: root,
   bundle: true,
-  target: 'es2022',
+  target: 'es2024',
   mainFields: ['module', 'main'],
   define,
   plugins: [gzippedWasm(gzipDecoderSources.node), agentSources, rulePages(gzipDecoderSources.node), markdownLoader, embeddedText],

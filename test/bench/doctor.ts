@@ -28,7 +28,7 @@ const logs: Readonly<Record<string, (n: number) => string>> = {
 const lastLogLine = "Protocol 'inet_tcp': register/listen error: eaddrinuse";
 
 function* chunksOf(line: (n: number) => string, megabytes: number): Generator<string> {
-  for (let n = 0, size = 0; size < megabytes * megabyte; ) {
+  for (let n = 0, size = 0; size < megabytes * megabyte;) {
     let chunk = '';
     while (chunk.length < 65_536) chunk += line(n++);
     size += chunk.length;

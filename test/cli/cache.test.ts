@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   cacheClearingSource,
   clusteredApplication,
@@ -56,7 +56,7 @@ test('after file and configuration changes, the cached report equals the uncache
     'known.json': ['{ "version": 1, "findings": [] }', undefined],
   };
   const edits = Object.entries(contents).flatMap(([file, texts]) => texts.map((text) => ({ file, text })));
-  const [order = []] = fc.sample(fc.shuffledSubarray(edits, { minLength: edits.length }), { seed: 1, numRuns: 1 });
+  const [order = []] = await fc.sample(fc.shuffledSubarray(edits, { minLength: edits.length }), { seed: 1, numRuns: 1 });
   const cwd = directory(t, { ...files, 'known.json': '{ "version": 1, "findings": [] }' });
   const args = ['--format', 'json', '--baseline', 'known.json'];
   for (let at = 0; at < order.length; at += 3) {

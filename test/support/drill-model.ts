@@ -1,5 +1,5 @@
 /** Simulates a correct application under a drill, to produce histories. A `PlantedBug` makes it misbehave in the last scenario. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { classOfPrinted } from '../../lab/drill/saved/older-results';
 import type {
   DrillEvent,

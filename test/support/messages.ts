@@ -59,7 +59,7 @@ function typeScriptTexts(source: string): readonly string[] {
 
   /** Scans code for strings, up to the brace that closes the current interpolation or to the end of the file. */
   function code(): void {
-    for (let depth = 0; depth >= 0; ) {
+    for (let depth = 0; depth >= 0;) {
       token.lastIndex = at;
       const found = token.exec(source);
       if (!found) return;

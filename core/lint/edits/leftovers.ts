@@ -43,7 +43,7 @@ export function removeUnusedCode(file: FileFacts, replaced: readonly Expr[], kep
 /** Extends a function's range over the `@spec`, comments and blank lines above it. */
 export function withPreamble({ text }: FileFacts, range: Range): Range {
   let start = text.slice(0, range.start).trimEnd().length;
-  for (let line = text.lastIndexOf('\n', start - 1); line >= 0 && /^\s*(?:#|@spec )/.test(text.slice(line, start)); ) {
+  for (let line = text.lastIndexOf('\n', start - 1); line >= 0 && /^\s*(?:#|@spec )/.test(text.slice(line, start));) {
     start = text.slice(0, line).trimEnd().length;
     line = text.lastIndexOf('\n', start - 1);
   }

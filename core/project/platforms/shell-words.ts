@@ -48,7 +48,7 @@ const simpleWordPartPattern = /\uE000+|\uE001+|\uE002+|\uE003[\w.-]+\uE003|\$(?:
 export function expandWord(word: string, context: ExpansionContext, depth = 0): SymbolicText {
   if (depth > 10) return [opaquePart];
   const expansion: Expansion = { word, context, depth, parts: [], quote: '' };
-  for (let at = 0; at < word.length; ) at = expandPartAt(expansion, at);
+  for (let at = 0; at < word.length;) at = expandPartAt(expansion, at);
   return limitTextSize(expansion.parts);
 }
 

@@ -51,7 +51,7 @@ function tokensOf(text: string): readonly Token[] {
   const tokens: Token[] = [];
   const operator = /(?:[ \t\r]|\\\r?\n)+|#[^\n]*|(;;|&&|\|\||[\n;&|()])/y;
   let heredoc: string | undefined;
-  for (let start = 0; start < text.length && tokens.length <= tokenLimit; ) {
+  for (let start = 0; start < text.length && tokens.length <= tokenLimit;) {
     operator.lastIndex = start;
     const match = operator.exec(text);
     let end = match ? operator.lastIndex : Math.max(start + 1, endOfWord(text, start));

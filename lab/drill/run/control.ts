@@ -84,7 +84,7 @@ export class ControlRun {
     if (!traffic?.round) return;
     await this.#exercised;
     stage.step('the changes are repeated');
-    for (const end = cluster.now() + catchUpTimeoutMs; traffic.round < rounds && cluster.now() < end; ) await traffic.change();
+    for (const end = cluster.now() + catchUpTimeoutMs; traffic.round < rounds && cluster.now() < end;) await traffic.change();
     await traffic.compare();
     if (await traffic.remove()) await stage.hold(500);
   }

@@ -33,7 +33,7 @@ export class Pack {
 function indexOf(descriptor: number): Index {
   const index = new Map<string, { start: number; size: number }>();
   const header = Buffer.alloc(md5Bytes + 4);
-  for (let at = 0; readSync(descriptor, header, 0, header.length, at) === header.length; ) {
+  for (let at = 0; readSync(descriptor, header, 0, header.length, at) === header.length;) {
     const entry = { start: at + header.length, size: header.readUInt32BE(md5Bytes) };
     index.set(header.toString('hex', 0, md5Bytes), entry);
     at = entry.start + entry.size;

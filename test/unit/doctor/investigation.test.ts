@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { marked } from 'marked';
 import { sectionsOf, upsert } from '../../../design/shared/learnings';
 import { connectionsOf, describeView } from '../../../doctor/connections';
@@ -15,9 +15,9 @@ import { symptoms } from '../../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../../support/diagnoses';
 import { storedAnswers } from '../../support/stored-answers';
 
-test("each node's view of the cluster can be reconstructed from its group", () => {
+test("each node's view of the cluster can be reconstructed from its group", async () => {
   const sides = fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 14 });
-  fc.assert(
+  await fc.assert(
     fc.property(sides, fc.array(fc.tuple(fc.nat(13), fc.nat(13)), { maxLength: 3 }), (side, flipped) => {
       // Nodes on side 3 are isolated, and nodes on side 4 do not answer.
       const isFlipped = (from: number, to: number) => flipped.some(([a, b]) => a === from && b === to);

@@ -43,7 +43,7 @@ const [closureTag, pidTag] = [112, 88];
 export function substituteTerm(term: Buffer, substitution: Substitution): Buffer | undefined {
   const parts = [term.subarray(0, 1)];
   const closures: { readonly head: Buffer; readonly end: number }[] = [];
-  for (let at = 1; at < term.length; ) {
+  for (let at = 1; at < term.length;) {
     const size = sizeAt(term, at);
     if (size === undefined) return undefined;
     const old = term.subarray(at, at + size);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createHighlighter } from '../../../../core/elixir/highlight';
 
 const highlight = await createHighlighter();
@@ -40,7 +40,7 @@ for (const [name, expected] of Object.entries(cases)) {
     assert.equal(marked(expected.replace(/(?:atom|attribute|comment|function|keyword|module|number|string|variable)‹|›/g, '')), expected));
 }
 
-test('highlights are sorted, disjoint and within the text, whatever is typed', () => {
+test('highlights are sorted, disjoint and within the text, whatever is typed', async () => {
   const source = readFileSync('examples/inventory/lib/inventory/leader.ex', 'utf8');
   const typed = fc.constantFrom('"', '"""', '#{', '~r/', '(', ' end ', '@', '🙂', '\r\n', '\0');
   const property = fc.property(fc.nat(source.length), fc.nat(200), typed, (at, removed, inserted) => {
@@ -51,7 +51,7 @@ test('highlights are sorted, disjoint and within the text, whatever is typed', (
       last = end;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test('a very deep tree is highlighted to its end', () => {

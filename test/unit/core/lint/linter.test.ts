@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createExtractor } from '../../../../core/elixir/extract';
 import type { Level } from '../../../../core/lint/configuration';
 import { type LintOptions, lint } from '../../../../core/lint/linter';
@@ -138,7 +138,7 @@ test('only the rules in `candidates` run', () => {
   );
 });
 
-test('no text makes a rule throw', () => {
+test('no text makes a rule throw', async () => {
   const pieces = [
     'def f(x) do',
     'end',
@@ -158,7 +158,7 @@ test('no text makes a rule throw', () => {
     '&',
     '@a ',
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 30 }), (words) => {
       const { failures } = lint(extract('lib/a.ex', words.join('')), { ...defaults, rules: allRules });
       assert.deepEqual(failures, []);
@@ -221,12 +221,12 @@ test('a file with a suppression is parsed, as the suppression may be unused', ()
   assert.ok(speaking.includes('unused-suppression'));
 });
 
-test('the prefilter selects a rule exactly if the text has all words of its trigger', () => {
+test('the prefilter selects a rule exactly if the text has all words of its trigger', async () => {
   const rules = [callRule('a-rule', 'A.B.f'), callRule('b-rule', ':ra.g!'), ruleWithTriggers('c-rule', { words: ['c?'] })];
   const prefilter = createPrefilter(rules);
   const word = fc.constantFrom('A', 'B', 'f', ':ra', 'g!', 'c?', 'x1', '_');
   const gap = fc.constantFrom(' ', '.', '\n', '(', ':', '🦄');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(word, gap)), (pairs) => {
       const words = new Set<string>(pairs.map(([one]) => one));
       const expected = [

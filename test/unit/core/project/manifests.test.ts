@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lintManifest, lintProject } from '../../../../core/lint/linter';
 import { createManifestPrefilter } from '../../../../core/lint/prefilter';
 import type { Rule } from '../../../../core/lint/rule';
@@ -92,7 +92,7 @@ test('comments are found according to the syntax of each manifest format', () =>
   assert.deepEqual(comments('fly.toml', '# a\nb = "# no" # c'), ['# a', '# c']);
 });
 
-test('comment ranges match their text for arbitrary manifest input', () => {
+test('comment ranges match their text for arbitrary manifest input', async () => {
   const parts = fc.constantFrom(
     '#',
     '"',
@@ -114,7 +114,7 @@ test('comment ranges match their text for arbitrary manifest input', () => {
     '\r',
     '# netsplit:',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(parts, { maxLength: 25 }),
       fc.constantFrom('a.yaml', 'vm.args', 'Dockerfile', 'fly.toml', 'env.sh'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   applyEdits,
   contains,
@@ -51,8 +51,8 @@ test('positions are 1-based, with columns in UTF-16 code units', () => {
   assert.deepEqual(positionAt(lineStarts(text), text.length), { line: 2, column: 4 });
 });
 
-test('every offset is on the line whose start is the last one before it', () => {
-  fc.assert(
+test('every offset is on the line whose start is the last one before it', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('a', '\n', '\r', '🦄')), (units) => {
       const text = units.join('');
       const starts = lineStarts(text);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyEdits } from '../../../../core/text/positions';
 import { embeddedDataComment, type Section, sectionsOf, slug, upsert } from '../../../../design/shared/learnings';
 import { storedAnswers } from '../../../support/stored-answers';
@@ -185,8 +185,8 @@ const markdown = fc
   .tuple(lines, fc.constantFrom('\n', '\r\n', '\n\n', '\r'), fc.boolean())
   .map(([all, eol, final]) => all.join(eol) + (final ? eol : ''));
 
-test('law: upsert preserves arbitrary surrounding Markdown byte for byte', () => {
-  fc.assert(
+test('law: upsert preserves arbitrary surrounding Markdown byte for byte', async () => {
+  await fc.assert(
     fc.property(markdown, markdown, fc.string(), fc.string(), (above, below, one, two) => {
       const first = upsert(above, { ...section, body: one });
       assert.equal(first.outcome, 'appended');

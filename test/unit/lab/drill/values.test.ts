@@ -1,7 +1,7 @@
 /** The application's values in a drill: long ones are shown as a difference, and secrets are masked without making two values equal. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ObservationDiffer } from '../../../../lab/drill/cluster/comparison';
 import { consoleNameOf } from '../../../../lab/drill/cluster/console-name';
 import { judge } from '../../../../lab/drill/judge/judge';
@@ -95,7 +95,7 @@ test('a secret is masked before a long element is cut', () => {
   assert.match(text, /api_key: \*\*\*2\}\n.*api_key: \*\*\*1\}$/);
 });
 
-test('masking keeps different texts different, and is stable', () => {
+test('masking keeps different texts different, and is stable', async () => {
   const secret = fc.stringMatching(/^Zq[a-z0-9]{1,4}$/);
   const forms = [(s: string) => `{:token, "${s}"}`, (s: string) => `"redis://u:${s}@host"`, (s: string) => `[url: "redis://u:${s}…`];
   forms.push(
@@ -109,7 +109,7 @@ test('masking keeps different texts different, and is stable', () => {
     assert.equal(first === second, one === other);
     assert.equal(new SecretMasker().hide(second), second);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   for (const text of ['{:token_cache, :"a@127.0.0.1"}', '"https://example.com/a/long/pa…'])
     assert.equal(new SecretMasker().hide(text), text);
 });

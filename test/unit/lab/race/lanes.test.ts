@@ -1,7 +1,7 @@
 /** Tests how many parallel lanes (workers) a race run gets, and how they share its scenarios. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Lanes, laneCount } from '../../../../lab/race/lanes';
 
 test('the lanes are limited by scenarios, cores, memory and connections', () => {
@@ -19,7 +19,7 @@ test('the lanes are limited by scenarios, cores, memory and connections', () => 
 });
 
 test('with lanes added at any time, each item runs once, one per lane, and none runs on after an error is returned', async () => {
-  const property = fc.asyncProperty(fc.scheduler(), fc.nat(8), fc.nat(16), async (scheduler, count, failing) => {
+  const property = fc.property(fc.scheduler(), fc.nat(8), fc.nat(16), async (scheduler, count, failing) => {
     const lanes = new Lanes('a');
     for (const lane of 'bc') void scheduler.schedule(Promise.resolve()).then(() => lanes.add(lane));
     const items = Array.from({ length: count }, (_, index) => index);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readLockedVersions } from '../../../../../core/libraries/versions';
 import { lowestVersion, otpForElixir } from '../../../../../core/project/mix';
 import { readDockerfile } from '../../../../../core/project/platforms/dockerfile';
@@ -339,13 +339,13 @@ test('mix.lock: Hex and Git entries are read regardless of line breaks', () => {
   );
 });
 
-test('deployment file readers never throw on arbitrary text, and return ranges within it', () => {
+test('deployment file readers never throw on arbitrary text, and return ranges within it', async () => {
   const piece = fc.constantFrom(
     ...'replicas: |kind: Deployment\n|spec:\n  |{{ x }}|{{|- |[|]|{|}|"|\'|#|\\|\n|\r\n|😀|3|RELEASE_NODE=|RELEASE_COOKIE: |ENV |FROM |ARG A=|elixir:1.15|$A|$(|`|-name |-kernel a b|+P|<%=|%>|[env]\n|[[vm]]\n|count = |services:\n|&a |*a|<<: |---\n| '.split(
       '|',
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const text = pieces.join('');
       const image = readDockerfile(text);

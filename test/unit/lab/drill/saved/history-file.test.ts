@@ -1,7 +1,7 @@
 /** A saved history is read back as it was written, or refused with the reason. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { judge } from '../../../../../lab/drill/judge/judge';
 import { htmlOf } from '../../../../../lab/drill/picture/document';
 import { pictureOf } from '../../../../../lab/drill/picture/picture';
@@ -36,7 +36,7 @@ test('a foreign, newer or damaged file is refused with the reason', () => {
   for (const [given, message] of refusals) assert.throws(() => parseHistoryFile(given), { name: 'LabError', message });
 });
 
-test('a history with any one value changed is refused, or can be judged and drawn', () => {
+test('a history with any one value changed is refused, or can be judged and drawn', async () => {
   const replacements = fc.constantFrom(undefined, null, -1, 0, 1e9, 0.5, '', 'constructor', '__proto__', true, [], {}, [[]]);
   const property = fc.property(fc.array(fc.nat(), { minLength: 3, maxLength: 10 }), replacements, (path, replacement) => {
     const copy = JSON.parse(text);
@@ -52,5 +52,5 @@ test('a history with any one value changed is refused, or can be judged and draw
       if (!(error instanceof LabError)) throw error;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });

@@ -1,7 +1,7 @@
 /** The oracles of a drill: no alarm on the histories of a correct application, and exactly one for each planted fault. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { labRules } from '../../../../../core/lint/lab-rules';
 import { judge } from '../../../../../lab/drill/judge/judge';
 import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../../../../lab/history/drill';
@@ -181,7 +181,7 @@ const faults: readonly (readonly [string, string, string, PlantedBug, Partial<Mo
   ],
 ];
 
-test('a correct application gives no alarm', () => {
+test('a correct application gives no alarm', async () => {
   const property = fc.property(modelConfigs, (design) => {
     const history = historyOf(design);
     const { failures, status, watched } = judge(history);
@@ -190,11 +190,11 @@ test('a correct application gives no alarm', () => {
     assert.equal((watched.writes?.lost ?? 0) + (watched.writes?.duplicated ?? 0), 0);
     assert.ok(history.clusters.every((timeline) => !isDamaged(history, timeline)));
   });
-  fc.assert(property, { seed: 1, numRuns: 25 });
+  await fc.assert(property, { seed: 1, numRuns: 25 });
 });
 
 for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
-  test(`${name} gives one finding`, () => {
+  test(`${name} gives one finding`, async () => {
     const property = fc.property(modelConfigs, (generated) => {
       const design = { ...generated, ...needs };
       const { failures, status } = judge(historyOf(design, [plant]));
@@ -205,7 +205,7 @@ for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
       assert.equal(status, 'failed');
       assert.match(failures[0]?.message ?? '', /^.{20,159}\.$/);
     });
-    fc.assert(property, { seed, numRuns: 2 });
+    await fc.assert(property, { seed, numRuns: 2 });
   });
 }
 

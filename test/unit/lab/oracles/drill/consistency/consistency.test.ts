@@ -1,7 +1,7 @@
 /** The checker of linearizability, and what a drill with `put` and `get` concludes from its history. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyText } from '../../../../../../cli/src/drill/files';
 import { tableOfSides } from '../../../../../../core/lab/sides';
 import { usesKey } from '../../../../../../lab/drill/calls/store-clients';
@@ -43,7 +43,7 @@ const histories = fc.array(fc.tuple(fc.nat(3), fc.nat(11)), { minLength: 8, maxL
   return storeCallsOf({ repetition: 1, events: script.events });
 });
 
-test('the checker agrees with a brute-force search, and the calls that it shows suffice', () => {
+test('the checker agrees with a brute-force search, and the calls that it shows suffice', async () => {
   const seen = new Set<string | undefined>();
   const property = fc.property(histories, (calls) => {
     const violations = violationsIn(calls);
@@ -54,7 +54,7 @@ test('the checker agrees with a brute-force search, and the calls that it shows 
       assert.ok(!hasOrder([...new Set([...shown, ...sources])]));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 10_000 });
+  await fc.assert(property, { seed: 1, numRuns: 10_000 });
   assert.deepEqual([...seen].sort(), ['reverted', 'stale', 'unwritten', undefined]);
 });
 
