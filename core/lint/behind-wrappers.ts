@@ -12,6 +12,7 @@ import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
 import { withClusterSetting } from '../project/evidence';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
+import { isReady } from './conflicts';
 import type { Context, Finding, RelatedPlace, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
 import { inlinedSourceTextOf, wrapperDefinitionOf } from './wrappers/inlined-edits';
 
@@ -56,7 +57,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     if (finding.fix || !(rule.fixable || rule.hasSuggestions) || !isNearWrapper(operationsOf(written), finding)) return finding;
     const suggestions = (): readonly Suggestion[] => {
       const own = finding.suggestions?.() ?? [];
-      if (own.some((each) => each.class !== 'lab')) return own;
+      if (own.some(isReady)) return own;
       const more = unlessTooComplex(() => inlinedEdits()?.(rule, finding)) ?? [];
       return [...more.filter(({ title }) => own.every((each) => each.title !== title)), ...own];
     };
@@ -148,7 +149,7 @@ function withUnexpandedEdits({ rule, asWritten }: RuleRun, finding: Finding): Fi
   const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
   const { fix: _, ...rest } = finding;
   const fix = rule.fixable && builder().fix;
-  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [] };
+  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [], whyNoEdit: () => builder().whyNoEdit?.() };
 }
 
 /** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */

@@ -4,6 +4,7 @@
  */
 import { groupBy } from '../elixir/facts';
 import { countWithNoun } from '../text/words';
+import { isReady } from './conflicts';
 import type { LintFinding } from './finding';
 import type { RelatedPlace, Severity } from './rule';
 
@@ -33,7 +34,7 @@ export function onePerDefect(findings: readonly LintFinding[], suppressed: reado
     const suggestions = () => {
       // One rule may have an edit where the other has none.
       const lists = (finding.fix ? [finding] : [finding, ...others]).map((each) => each.suggestions?.() ?? []);
-      return lists.find((list) => list.some((edit) => edit.class !== 'lab')) ?? lists.find((list) => list.length > 0) ?? [];
+      return lists.find((list) => list.some(isReady)) ?? lists.find((list) => list.length > 0) ?? [];
     };
     return same[0]?.rule === finding.rule ? { ...finding, duplicates, suggestions } : [];
   });

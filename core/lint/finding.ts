@@ -1,6 +1,6 @@
 /** A finding as the linter reports it. Types only. */
 import type { Refusal } from './gate/change';
-import type { Finding, RelatedPlace, Rule } from './rule';
+import type { Finding, NoEditReason, Rule } from './rule';
 import type { FindingWithSeverity } from './severity';
 
 /** A finding with its rule and its effective severity. */
@@ -10,8 +10,8 @@ export interface LintFinding extends FindingWithSeverity {
   readonly duplicates?: readonly FindingIdentity[];
   /** The edits that the gate refused, once edits have been requested. `isFirst` marks one that would have been first in the menu. */
   readonly refusals?: readonly (Refusal & { readonly isFirst: boolean })[];
-  /** The result of `whyNoEdit`, once edits have been requested. */
-  readonly obstacle?: RelatedPlace | undefined;
+  /** Why the finding has no edit, once edits have been requested. */
+  readonly noEditReason?: NoEditReason | undefined;
 }
 
 /** The fields that identify a finding in a baseline. */

@@ -57,6 +57,11 @@ export interface Rule {
   readonly fixable?: Safety;
   /** Set this if some findings have suggestions, not counting those of class `lab`. */
   readonly hasSuggestions?: true;
+  /**
+   * Why a finding has no edit, unless its own `whyNoEdit` says so: the decision that its cure needs, or the shapes that the rule's edit is
+   * limited to. One sentence.
+   */
+  readonly whyNoEdit?: string;
   readonly triggers: Triggers;
   /**
    * Set this if the rule follows calls through function summaries. `check` then gets the file as written; by default it gets a copy in
@@ -167,8 +172,8 @@ export interface Finding {
   readonly fix?: Fix;
   /** Builds the suggestions, best first. Called on demand, after `check` has returned. */
   readonly suggestions?: () => readonly Suggestion[];
-  /** Finds the code that prevents a suggestion, for `--why` and the hover. Called on demand, if there are no suggestions. */
-  readonly whyNoEdit?: () => RelatedPlace | undefined;
+  /** Says why the finding has no edit. Called on demand, if it has none. Undefined leaves the answer to the rule's `whyNoEdit`. */
+  readonly whyNoEdit?: () => NoEditReason | undefined;
   /** Conditions on the rest of the project. The finding is dropped if any of them holds, or if there is no project to check them in. */
   readonly unless?: readonly Condition[];
   /** The guard that makes this code correct. The finding is not reported, and `--why` names the guard. */
@@ -216,6 +221,26 @@ export interface RelatedPlace {
   readonly isToEdit?: true;
 }
 
+/** Why a finding has no edit, in one sentence, with the code that prevents an edit if there is any. */
+export interface NoEditReason {
+  readonly message: string;
+  readonly range?: Range;
+  /** The file that `range` is in. Defaults to the finding's file. */
+  readonly path?: string;
+}
+
+/** A line that the user must check or change for an edit to be right. */
+export interface Conflict {
+  /** Says what to do there. */
+  readonly message: string;
+  /** A range in the text before the edit. */
+  readonly range: Range;
+  /** The file that `range` is in. Defaults to the finding's file. */
+  readonly path?: string;
+  /** The id of a rule that reports this line after the edit. The gate accepts its new findings. */
+  readonly remainsAs?: string;
+}
+
 /** An automatic correction in the finding's file. It is applied as written, without reformatting. */
 export interface Fix {
   /** An imperative title, as in `Label`: "Pass a timeout of 5 seconds". */
@@ -239,9 +264,13 @@ export type EditClass = 'fix' | 'template' | 'lab';
 export interface Suggestion extends Label {
   readonly class: EditClass;
   readonly edits: readonly SuggestedEdit[];
+  /** If there are any, the edit is applied only after the user has accepted them. */
+  readonly conflicts?: readonly Conflict[];
 }
 
 export interface SuggestedEdit extends TextEdit {
   /** The file to edit, relative to the project's root. Defaults to the finding's file. */
   readonly path?: string;
+  /** The edit creates the file at `path`, with `newText` as its content. It never replaces a file. */
+  readonly createsFile?: true;
 }

@@ -7,6 +7,7 @@ import { withBlankProse } from '../elixir/tokens';
 import { lowestVersion } from '../project/mix';
 import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
+import { orderedConflicts } from './conflicts';
 import { makesLineTooLong } from './edits/basic';
 import { hasTabStop, markerPattern, tabStopEnd, tabStopStart } from './edits/markers';
 import type { Refusal } from './gate/change';
@@ -42,12 +43,23 @@ export interface SuggestionContext extends GateContext {
 }
 
 /** Returns the suggestion ready to apply, or the reason why it is refused. */
-export function prepareSuggestion({ edits, ...label }: Suggestion, context: SuggestionContext): PreparedSuggestion | Refusal {
+export function prepareSuggestion(
+  { edits, conflicts = [], ...label }: Suggestion,
+  context: SuggestionContext,
+): PreparedSuggestion | Refusal {
   const { textOf } = context;
   const offered: PreparedEdit[] = [];
   const files: EditedFile[] = [];
   for (const [path, ofFile] of groupBy(edits, (edit) => edit.path ?? context.path)) {
     const [before, isElixir] = [textOf(path), context.isElixir(path)];
+    const created = ofFile.find(({ createsFile }) => createsFile);
+    if (created) {
+      if (before !== undefined) return { title: label.title, reason: `would replace \`${path}\`` };
+      const text = created.newText.replace(/\r?\n/g, lineEnding(textOf(context.path) ?? ''));
+      files.push({ path, isElixir, before: '', after: text });
+      offered.push({ ...created, newText: text });
+      continue;
+    }
     if (before === undefined || markerPattern.test(before))
       return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
     const draft = draftOf(before, hasLoggerWarning(before, context) ? ofFile : ofFile.map(withLoggerError));
@@ -58,8 +70,9 @@ export function prepareSuggestion({ edits, ...label }: Suggestion, context: Sugg
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
   // A shared helper may have added a tab stop, such as for an unknown application name. That makes the edit a template.
   const editClass = label.class === 'fix' && hasTabStop(edits) ? 'template' : label.class;
-  const refusal = refusalOf({ ...label, class: editClass }, files, context);
-  return refusal ?? { ...labelOf(withMockCaveat(label, files, context)), class: editClass, edits: offered };
+  const refusal = refusalOf({ ...label, class: editClass, conflicts }, files, context);
+  const listed = conflicts.length > 0 && { conflicts: orderedConflicts(conflicts, context.path) };
+  return refusal ?? { ...labelOf(withMockCaveat(label, files, context)), class: editClass, edits: offered, ...listed };
 }
 
 function withMockCaveat(label: Label, files: readonly EditedFile[], { options }: SuggestionContext): Label {

@@ -3,6 +3,7 @@
  * increment, `:ets.update_counter` and a single request to a server.
  */
 import { groupBy } from '../elixir/facts';
+import { hasConflicts } from '../lint/conflicts';
 import { raceShapesByRule } from '../lint/race-shapes';
 import type { Rule } from '../lint/rule';
 import type { PreparedSuggestion, SuggestionContext } from '../lint/suggestion';
@@ -31,6 +32,7 @@ export function lintCandidatesAt(
       const suggestions = () => [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(finding.suggestions?.() ?? [])];
       return prepareAllSuggestions(context, { ...finding, suggestions }, linted, () => {});
     })
+    .filter((prepared) => !hasConflicts(prepared))
     .filter(({ edits }) => !edits.some(({ tabStops, path = context.path }) => tabStops || !path.endsWith('.ex')))
     .map((prepared) => ({
       kind: 'suggestion',

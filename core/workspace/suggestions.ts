@@ -1,9 +1,10 @@
 /** Prepares a finding's suggestions: formats them like the project's formatter, and checks them with the gate. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
+import { isReady } from '../lint/conflicts';
 import type { Refusal } from '../lint/gate/change';
 import { type LintFinding, type RuleFailure, ruleBudget } from '../lint/linter';
-import type { RelatedPlace, SuggestedEdit, Suggestion } from '../lint/rule';
+import type { NoEditReason, SuggestedEdit, Suggestion } from '../lint/rule';
 import { type PreparedSuggestion, prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { codeOf, elixirCells, isNotebook, staysInCells } from '../text/livebook';
@@ -21,7 +22,7 @@ export async function suggestionFormattingAt(settings: FileSettings, workspace: 
 
 /** Returns the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
 export const prepareUserSuggestions: typeof prepareAllSuggestions = (formatting, finding, ...rest) => {
-  const suggestions = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
+  const suggestions = () => finding.suggestions?.().filter(isReady) ?? [];
   return prepareAllSuggestions(formatting, { ...finding, suggestions }, ...rest).map((prepared) =>
     prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared,
   );
@@ -67,9 +68,9 @@ export function prepareAllSuggestions(
   });
 }
 
-/** Returns the code that prevents the finding's suggestions, if its rule can name it. A failure was already reported for the suggestions. */
-export function obstacleOf({ whyNoEdit }: LintFinding): RelatedPlace | undefined {
-  let obstacle: RelatedPlace | undefined;
+/** Returns why the finding has no edit. A failure was already reported for the suggestions. */
+export function obstacleOf({ whyNoEdit }: LintFinding): NoEditReason | undefined {
+  let obstacle: NoEditReason | undefined;
   try {
     withBudget(ruleBudget, () => void (obstacle = whyNoEdit?.()));
   } catch {

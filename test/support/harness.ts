@@ -3,6 +3,7 @@
 import { emptySources, type Sources } from '../../core/analysis/sources/project-sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
+import { orderedConflicts } from '../../core/lint/conflicts';
 import { hasTabStop } from '../../core/lint/edits/markers';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
 import type { Example, Page, RuleTestCase } from '../../core/lint/pages/page';
@@ -14,6 +15,7 @@ import type { ProjectFacts } from '../../core/project/project';
 import type { Label } from '../../core/text/labels';
 import { applyEdits, contains, editsConflict, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
+import { defectsOfRemarks, defectsOfSentence } from './case-remarks';
 import { cloningRecorder } from './derived-data';
 import { isElixir, nameOf } from './rule-cases';
 import { outcomeOfFix, outcomeOfSuggestion, refusalText, resultsOfSuggestions, suggestionContextOf } from './suggestions';
@@ -66,7 +68,7 @@ export function defectsOf(
   extract: Extract,
   texts: 'written' | 'half-typed' | 'all' = 'all',
 ): readonly string[] {
-  const ofWritten = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions];
+  const ofWritten = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfConflicts];
   const checks = { written: ofWritten, 'half-typed': [defectsOfPrefixes], all: [...ofWritten, defectsOfPrefixes] }[texts];
   const stride = texts === 'all' ? 1 : 4;
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
@@ -374,12 +376,14 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
       if (results.length < outcomes.length) continue;
       if (suggestions.some(isForUsers) && !rule.hasSuggestions && !rule.fixable)
         yield 'there is a suggestion, but the rule does not say `hasSuggestions`.';
-      for (const { title, files } of results) {
+      for (const [at, { title, files }] of results.entries()) {
+        const outlasting = suggestions[at]?.conflicts?.flatMap(({ remainsAs }) => remainsAs ?? []) ?? [];
         const { [path]: text = bad, ...others } = files;
         const after = (Object.keys(others).length > 0 ? lintAmong(others) : lintWithAll)(text);
-        if (after.own.length >= before.length) yield `“${title}” does not clear its finding:\n${text}`;
+        if (after.own.length >= before.length + outlasting.filter((id) => id === rule.id).length)
+          yield `“${title}” does not clear its finding:\n${text}`;
         const brought = idsWithMoreFindings(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
-        const unexpected = brought.filter((id) => id !== example.remaining);
+        const unexpected = brought.filter((id) => id !== example.remaining && !outlasting.includes(id));
         if (unexpected.length > 0) yield `“${title}” brings findings of ${unexpected.join(', ')}:\n${text}`;
         // The last suggestion is the least complete, so it must leave the `remaining` finding.
         if (example.remaining && title === results.at(-1)?.title && !brought.includes(example.remaining))
@@ -404,6 +408,28 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
         return;
       }
     }
+  }
+}
+
+/** Checks the wording of all conflicts, and that the case states those of its first edit, or its reason for having no edit. */
+function* defectsOfConflicts({ rule, example, lint }: ExampleUnderTest): Iterable<string> {
+  if (example.bad === undefined) return;
+  const bad = withoutCarets(example.bad);
+  const textOf = (path = example.path) => (path === example.path ? bad : example.project?.[path]);
+  for (const [index, finding] of lint(bad).own.entries()) {
+    const suggestions = suggestionsIn(example, finding);
+    for (const { message } of suggestions.flatMap(({ conflicts = [] }) => conflicts)) yield* defectsOfSentence(message);
+    const hasEdit = finding.fix !== undefined || suggestions.some(isForUsers);
+    const reason = hasEdit
+      ? undefined
+      : (finding.whyNoEdit?.() ?? (rule.whyNoEdit === undefined ? undefined : { message: rule.whyNoEdit }));
+    if (reason) yield* defectsOfSentence(reason.message);
+    if (index > 0) continue;
+    const conflicts = orderedConflicts(suggestions[0]?.conflicts ?? [], example.path);
+    if (example.conflicts || example.suggested) yield* defectsOfRemarks('conflicts', conflicts, example.conflicts ?? [], textOf);
+    const { path, ...placed } = reason ?? { message: '' };
+    const reasons = reason ? [path === undefined || path === example.path ? placed : reason] : [];
+    if (example.whyNoEdit) yield* defectsOfRemarks('reason for having no edit', reasons, [example.whyNoEdit], textOf);
   }
 }
 

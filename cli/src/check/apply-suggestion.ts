@@ -50,8 +50,8 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
   const chosen = choice === undefined ? preferred : choices[choice - 1];
   if (choices.length === 0) {
     const here = inFile.find((one) => one.line === line);
-    const obstacle = here?.finding.obstacle;
-    if (obstacle) {
+    const obstacle = here?.finding.noEditReason;
+    if (here && obstacle?.range) {
       const { path: file = shown, range, message } = obstacle;
       const at = `${file}:${regionOf(before, file, range).start.line}`;
       throw new Failure(oneLine(`the finding at ${place} has no edit because of ${at}: ${message} ${adviceFor(here.finding)}`));

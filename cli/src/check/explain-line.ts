@@ -62,10 +62,10 @@ function describeLineResults(
   };
   const found = result.findings
     .filter(isHere)
-    .flatMap(({ rule, severity, message, related = [], refusals = [], obstacle }) => [
+    .flatMap(({ rule, severity, message, related = [], refusals = [], noEditReason: why }) => [
       `${rule.id} (${severity}): ${message}`,
       ...related.map((one) => `  ${place(one)}: ${one.message}`),
-      ...(obstacle ? [`  There is no quick fix because of ${place(obstacle)}: ${obstacle.message}`] : []),
+      ...(why?.range ? [`  There is no quick fix because of ${place({ ...why, range: why.range })}: ${why.message}`] : []),
       ...refusals.map((refusal) => `  ${describeRefusal(refusal)}`),
     ]);
   const off = result.suppressed

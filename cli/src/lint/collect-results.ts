@@ -59,13 +59,13 @@ function withDisplayPaths<T extends ReportedFinding>(
       const path = shownPath(place);
       return path === undefined ? [] : [{ ...place, path }];
     });
-  const { related, obstacle, preparedSuggestions, designSubject } = finding;
+  const { related, noEditReason, preparedSuggestions, designSubject } = finding;
   const project = designSubject?.project === undefined ? undefined : resolveRelatedPath({ path: designSubject.project }, target);
   return {
     ...finding,
     ...(project && { designSubject: { ...designSubject, project: relativePath(cwd, project) } }),
     ...(related && { related: shown(related) }),
-    ...(obstacle && { obstacle: shown([obstacle])[0] }),
+    ...(noEditReason?.range && { noEditReason: shown([noEditReason])[0] }),
     ...(preparedSuggestions && { preparedSuggestions: preparedSuggestions.map((one) => ({ ...one, edits: shown(one.edits) })) }),
   };
 }

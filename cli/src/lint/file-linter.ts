@@ -67,7 +67,13 @@ function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionForma
       ? prepareUserSuggestions(formatting, finding, linted, (failure) => failures.push(failure), refuse)
       : [];
     const obstacle = isOffered && preparedSuggestions.length === 0 ? obstacleOf(finding) : undefined;
-    return { ...plain, ...design, preparedSuggestions, ...(obstacle && { obstacle }), ...(refusals.length > 0 && { refusals }) };
+    return {
+      ...plain,
+      ...design,
+      preparedSuggestions,
+      ...(obstacle && { noEditReason: obstacle }),
+      ...(refusals.length > 0 && { refusals }),
+    };
   });
   return { ...result, findings, failures };
 }

@@ -157,6 +157,9 @@ export const removeWithSpaceAfter = ({ text }: FileFacts, { start, end }: Range)
 export const withEditPath = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
   path === file.path ? edit : { ...edit, path };
 
+/** Creates a file, at a path relative to the project's root. `text` is written as it is, so format it. */
+export const createFile = (path: string, text: string): SuggestedEdit => ({ ...insertAt(0, text), path, createsFile: true });
+
 /** Returns the range from the start of the first expression to the end of the last. */
 export const spanOf = (all: readonly Expr[]): Range => ({ start: all[0]?.range.start ?? 0, end: all.at(-1)?.range.end ?? 0 });
 

@@ -11,7 +11,7 @@ import type { ProjectFacts } from '../../project/project';
 import type { Label } from '../../text/labels';
 import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
 import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../prefilter';
-import type { EditClass, Rule } from '../rule';
+import type { Conflict, EditClass, Rule } from '../rule';
 import type { Change, EditFault, Refusal } from './change';
 import { changedTypes } from './changed-types';
 import { deadCodeFaults } from './dead-code';
@@ -38,15 +38,17 @@ export interface EditedFile {
 
 interface ClassifiedLabel extends Label {
   readonly class?: EditClass;
+  readonly conflicts?: readonly Conflict[];
 }
 
 /** Returns why the gate refuses the edit, or undefined if the edit passes. */
 export function refusalOf(
-  { title, caveat = '', class: editClass }: ClassifiedLabel,
+  { title, caveat = '', class: editClass, conflicts = [] }: ClassifiedLabel,
   files: readonly EditedFile[],
   context: GateContext,
 ): Refusal | undefined {
-  const stated = caveat.match(/`[^`]+`/g)?.flatMap((code) => code.match(/[@\w][\w?!-]*/g) ?? []) ?? [];
+  const inCaveat = caveat.match(/`[^`]+`/g)?.flatMap((code) => code.match(/[@\w][\w?!-]*/g) ?? []) ?? [];
+  const stated = [...inCaveat, ...conflicts.flatMap(({ remainsAs }) => remainsAs ?? [])];
   for (const { reason, name, needsTemplate } of faultsOf(files, context)) {
     const isLeftToUser = name !== undefined && stated.includes(name) && (!needsTemplate || editClass === 'template');
     if (!isLeftToUser) return { title, reason };

@@ -33,6 +33,10 @@ export interface Example {
   readonly good?: string;
   /** For each suggestion of the first finding in `bad`, the files that it changes, by path. */
   readonly suggested?: readonly Readonly<Record<string, string>>[];
+  /** All conflicts of the first finding's first suggestion. */
+  readonly conflicts?: readonly ExpectedRemark[];
+  /** Why the first finding has no edit. */
+  readonly whyNoEdit?: ExpectedRemark;
   /** The id of a rule that still reports a finding after the suggestion is applied. */
   readonly remaining?: string;
   /** The severity of the most severe finding in `bad`, if it differs from the rule's. */
@@ -43,6 +47,16 @@ export interface Example {
   readonly path: string;
   /** The texts of the project's other files, by path. If absent, the example is linted without a project. */
   readonly project?: Readonly<Record<string, string>>;
+}
+
+/** A conflict, or a reason for having no edit, as a case states it. */
+export interface ExpectedRemark {
+  /** The message, or a part of it. */
+  readonly message: string;
+  /** A part of the line at which the remark begins. Undefined if it has no place. */
+  readonly code: string | undefined;
+  /** Undefined for the example's own file. */
+  readonly path: string | undefined;
 }
 
 export interface ShownExample extends Pick<Example, 'title' | 'bad' | 'good' | 'path'> {

@@ -124,11 +124,16 @@ function caseOf(file: string, { title, heading, blocks }: Section): RuleTestCase
   return found;
 }
 
+const remarkPattern = /^(?<kind>Conflict|No edit)(?: (?:at|because of) `(?<code>[^`]+)`(?:, in `(?<path>[^`]+)`)?)?: (?<message>.+)$/;
+
 /** Configures the case if the block is one of the fixed sentences. */
 function applySentence(found: CaseDraft, { token, start, end }: Block): void {
   if (token.raw.trim() === caseSentences.emptyProject) found.project ??= {};
   const remaining = /^A finding of `([a-z-]+)` remains\b/.exec(token.raw)?.[1];
   if (remaining) found.remaining = remaining;
+  const { kind, code, path, message = '' } = remarkPattern.exec(token.raw.trim().replaceAll('\n', ' '))?.groups ?? {};
+  if (kind === 'Conflict') found.conflicts = [...(found.conflicts ?? []), { message, code, path }];
+  if (kind === 'No edit') found.whyNoEdit = { message, code, path };
   if (token.raw.trim() === caseSentences.noSuggestion) {
     found.suggested = [];
     extendRange(found, 'suggested', { start, end });

@@ -10,10 +10,10 @@ import type { Wrapper } from '../../analysis/summaries/wrappers';
 import { type FileFacts, findFunction, findModule } from '../../elixir/facts';
 import { splitName } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
-import type { SuggestedEdit, Suggestion } from '../rule';
+import type { Conflict, SuggestedEdit, Suggestion } from '../rule';
 import { callSiteOf, type WrapperDefinition } from './call-site';
 import { mapEdits } from './map-edits';
-import { inlineText, type SourceMap, toInlined } from './source-map';
+import { inlineText, type SourceMap, toInlined, toOriginalPlace } from './source-map';
 
 /** The maximum number of inlining passes. Each pass inlines the outermost wrapper calls. */
 const maxInliningPasses = 4;
@@ -59,6 +59,10 @@ export function inlinedSourceTextOf(
     file = parse(map.text);
   }
   if (maps.length === 0 || file.broken) return undefined;
+  const placedInSource = (conflict: Conflict): Conflict =>
+    (conflict.path ?? written.path) === written.path
+      ? { ...conflict, range: maps.reduceRight((range, map) => toOriginalPlace(map, range), conflict.range) }
+      : conflict;
   return {
     text: file.text,
     placeOf: (range) => maps.reduce<Range | undefined>((at, map) => at && toInlined(map, at), range),
@@ -67,7 +71,8 @@ export function inlinedSourceTextOf(
         (all, map) => all && mapEdits(map, all, parse),
         suggestion.edits,
       );
-      return edits ? [{ ...suggestion, edits }] : [];
+      const conflicts = suggestion.conflicts?.map(placedInSource);
+      return edits ? [{ ...suggestion, edits, ...(conflicts && { conflicts }) }] : [];
     },
   };
 }

@@ -87,3 +87,10 @@ export function toOriginal({ mappings }: SourceMap, { start, end }: Range): Rang
   const last = end - totalGrowthOf(mappings.filter(({ inlined }) => inlined.start < end));
   return { start: Math.min(last, start - totalGrowthOf(mappings.filter(({ inlined }) => inlined.end <= start))), end: last };
 }
+
+/** Maps a range of the inlined text to the original, for display. An end within inlined code moves to that end of the call. */
+export function toOriginalPlace(map: SourceMap, range: Range): Range {
+  const widened = (side: 'start' | 'end', at = range[side]): number =>
+    map.mappings.find(({ inlined }) => inlined.start < at && at < inlined.end)?.inlined[side] ?? at;
+  return toOriginal(map, { start: widened('start'), end: widened('end') });
+}

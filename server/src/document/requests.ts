@@ -357,7 +357,7 @@ function isKindRequested({ only, triggerKind }: CodeActionContext, kind: string)
 
 function describeObstacle(finding: LintFinding, { settings, text, project }: LintedFile): FindingEdits['obstacle'] {
   const obstacle = obstacleOf(finding);
-  if (!obstacle) return undefined;
+  if (!obstacle?.range) return undefined;
   const { path = settings.path, range, message } = obstacle;
   return { place: `${path}:${lineAt(lineStarts(project?.textOf(path) ?? text), range.start) + 1}`, message };
 }

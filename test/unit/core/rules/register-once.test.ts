@@ -88,7 +88,7 @@ function outcomeOf(variant: Variant) {
   const [edit] = resultsOfSuggestions(finding, place, text);
   const obstacle = finding.whyNoEdit?.();
   const source = textOf(obstacle?.path ?? '') ?? '';
-  const line = obstacle && source.split('\n')[lineAt(lineStarts(source), obstacle.range.start)];
+  const line = obstacle && source.split('\n')[lineAt(lineStarts(source), obstacle.range!.start)];
   return {
     code:
       edit &&
