@@ -1,9 +1,10 @@
 /** Prepares a finding's suggestions: formats them like the project's formatter, and checks them with the gate. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
-import { isReady } from '../lint/conflicts';
+import { hasConflicts } from '../lint/conflicts';
 import type { Refusal } from '../lint/gate/change';
 import { type LintFinding, type RuleFailure, ruleBudget } from '../lint/linter';
+import { noEditReasonOf } from '../lint/no-edit';
 import type { NoEditReason, SuggestedEdit, Suggestion } from '../lint/rule';
 import { type PreparedSuggestion, prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
@@ -20,13 +21,31 @@ export async function suggestionFormattingAt(settings: FileSettings, workspace: 
   return { layout: await loadLayout(), width: await lineLengthAt(settings, workspace) };
 }
 
-/** Returns the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
-export const prepareUserSuggestions: typeof prepareAllSuggestions = (formatting, finding, ...rest) => {
-  const suggestions = () => finding.suggestions?.().filter(isReady) ?? [];
-  return prepareAllSuggestions(formatting, { ...finding, suggestions }, ...rest).map((prepared) =>
-    prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared,
-  );
-};
+/** What a front end shows for a finding, besides its fix. */
+export interface Offer {
+  /** Those without conflicts come first. */
+  readonly suggestions: readonly PreparedSuggestion[];
+  readonly refusals: NonNullable<LintFinding['refusals']>;
+  /** Set if there is neither a fix nor a suggestion. */
+  readonly noEditReason: NoEditReason | undefined;
+}
+
+/** Prepares the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
+export function offerOf(
+  formatting: SuggestionFormatting,
+  finding: LintFinding,
+  linted: LintedFile,
+  onFailure: (failure: RuleFailure) => void,
+): Offer {
+  const refusals = [...(finding.refusals ?? [])];
+  const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
+  const forUsers = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
+  const suggestions = prepareAllSuggestions(formatting, { ...finding, suggestions: forUsers }, linted, onFailure, refuse)
+    .map((prepared) => (prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared))
+    .sort((a, b) => Number(hasConflicts(a)) - Number(hasConflicts(b)));
+  const hasEdit = finding.fix !== undefined || suggestions.length > 0;
+  return { suggestions, refusals, noEditReason: hasEdit ? undefined : noEditReasonOf({ ...finding, refusals }) };
+}
 
 /**
  * Builds, formats and checks all of a finding's suggestions. This costs more than linting, so call it only when they are shown. If the rule
@@ -63,20 +82,10 @@ export function prepareAllSuggestions(
       : { ...edit, range, path };
   return suggestions.flatMap(({ edits, ...label }, index) => {
     const prepared = prepareSuggestion({ ...label, edits: edits.map(own) }, context);
-    if ('reason' in prepared) onRefusal?.(prepared, index);
-    return 'edits' in prepared && staysInCells(settings.path, text, prepared.edits) ? prepared : [];
+    if ('edits' in prepared && staysInCells(settings.path, text, prepared.edits)) return prepared;
+    onRefusal?.('reason' in prepared ? prepared : { title: prepared.title, reason: 'changes the notebook outside its cells' }, index);
+    return [];
   });
-}
-
-/** Returns why the finding has no edit. A failure was already reported for the suggestions. */
-export function obstacleOf({ whyNoEdit }: LintFinding): NoEditReason | undefined {
-  let obstacle: NoEditReason | undefined;
-  try {
-    withBudget(ruleBudget, () => void (obstacle = whyNoEdit?.()));
-  } catch {
-    return undefined;
-  }
-  return obstacle;
 }
 
 /** The `line_length` of the nearest `.formatter.exs` in the project. */

@@ -27,6 +27,7 @@ import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
 import { Failure } from '../failure';
+import { conflictLines, noEditLines } from '../format/edit-remarks';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
 import { fileSyntax } from '../lab/file-syntax';
@@ -35,7 +36,7 @@ import { projectAt } from '../options/project-argument';
 import { unknownRuleMessage } from '../options/rule-levels';
 import { configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { designCommandOf } from '../output/design-command';
-import { describeCoverage, findingsOf, mergeResultsByCause, severities, suggestionsOf } from '../output/report';
+import { describeCoverage, findingsOf, mergeResultsByCause, severities, suggestionsOf, suggestionsWithConflictsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { codeMarkdown, newServiceLines } from './decide-answer';
 import { openProject } from './project';
@@ -75,16 +76,28 @@ export async function check(
       ...(prepared.caveat ? [`    ${oneLine(prepared.caveat)}`] : []),
       ...suggestionDiff(prepared, path, before.documents).map((changed) => `    ${changed}`),
     ];
+    // No diff is given, because an assistant would apply it.
+    const withConflicts = (prepared: PreparedSuggestion) => [
+      `  Suggestion with conflicts: ${oneLine(prepared.title)}`,
+      ...conflictLines(before, path, prepared).map((conflict) => `    ${conflict}`),
+      ...(prepared.caveat ? [`    ${oneLine(prepared.caveat)}`] : []),
+      `    Show these to the user, who can accept them in the editor's quick fix, or with \`check --apply-suggestion --accept-conflicts\`.`,
+    ];
     const edits = showsEdits
-      ? [...fixAsSuggestion(finding).flatMap(described('Fix')), ...suggestionsOf(finding).flatMap(described('Suggestion'))]
+      ? [
+          ...fixAsSuggestion(finding).flatMap(described('Fix')),
+          ...suggestionsOf(finding).flatMap(described('Suggestion')),
+          ...suggestionsWithConflictsOf(finding).flatMap(withConflicts),
+        ]
       : [];
     const { kind } = designCommandOf(finding) ?? {};
     const design = kind === undefined ? [] : [`  Design: \`decide\` with \`kind: "${kind}"\``];
+    const why = noEditLines(before, path, finding).map((sentence) => `  ${sentence}`);
     const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];
-    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits, ...design].join('\n');
+    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits, ...why, ...design].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${countWithNoun(files, 'file')}${coverage && ` (${coverage})`}.`;
-  const hasHidden = !showsEdits && findings.some(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);
+  const hasHidden = !showsEdits && findings.some(({ finding }) => !finding.noEditReason);
   const hint = hasHidden ? ['Check one file to get its suggested edits.'] : [];
   if (compared.known > 0) hint.push(`The baseline hides ${countWithNoun(compared.known, 'finding')}; see \`noBaseline\`.`);
   return [...(lines.length === 0 ? [none] : truncateList(lines, 'findings')), ...hint, ...truncateList(notes, 'files')].join('\n');

@@ -7,6 +7,7 @@ import type { FileFacts } from '../../../core/elixir/facts';
 import type { LibraryEffect } from '../../../core/libraries/library';
 import { describeRefusal } from '../../../core/lint/gate/change';
 import { isEnabled } from '../../../core/lint/linter';
+import { describeNoEdit } from '../../../core/lint/no-edit';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import { startedOnDemand } from '../../../core/project/on-demand';
 import type { ProjectFacts } from '../../../core/project/project';
@@ -20,7 +21,7 @@ import { relativePath } from '../files/shown-paths';
 import { resolveRelatedPath } from '../lint/collect-results';
 import type { Target } from '../lint/find-targets';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
-import { documentOf, lineRange } from '../output/report';
+import { documentOf, lineRange, type ReportedFinding } from '../output/report';
 import { nearMissesAt } from './near-misses';
 
 /** Parses a location such as `lib/a.ex:12`. */
@@ -62,11 +63,14 @@ function describeLineResults(
   };
   const found = result.findings
     .filter(isHere)
-    .flatMap(({ rule, severity, message, related = [], refusals = [], noEditReason: why }) => [
+    .flatMap(({ rule, severity, message, related = [], refusals = [], noEditReason: why, preparedSuggestions = [] }: ReportedFinding) => [
       `${rule.id} (${severity}): ${message}`,
       ...related.map((one) => `  ${place(one)}: ${one.message}`),
-      ...(why?.range ? [`  There is no quick fix because of ${place({ ...why, range: why.range })}: ${why.message}`] : []),
-      ...refusals.map((refusal) => `  ${describeRefusal(refusal)}`),
+      ...(why ? [`  ${describeNoEdit(why.message, why.range && place({ ...why, range: why.range }))}`] : []),
+      ...refusals.slice(why ? 1 : 0).map((refusal) => `  ${describeRefusal(refusal)}`),
+      ...preparedSuggestions.flatMap(({ title, conflicts = [] }) =>
+        conflicts.map((one) => `  The edit "${title}" has a conflict at ${place(one)}: ${one.message}`),
+      ),
     ]);
   const off = result.suppressed
     .filter(isHere)

@@ -32,8 +32,9 @@ const ownFlags: Flags = {
   },
   choice: {
     value: 'N',
-    help: 'with --apply-suggestion: which edit (default: 1); suggestions count first,\nin the order of the report, then fixes',
+    help: 'with --apply-suggestion: which edit (default: 1); suggestions count first,\nin the order of the report, then fixes, then edits with conflicts',
   },
+  'accept-conflicts': { help: 'with --apply-suggestion: apply an edit that has conflicts; then deal with each' },
   strict: { help: 'also report findings that are correct but rarely worth a change' },
   verbose: { help: 'show info and hint findings in full, as for a named file (pretty)' },
   'changed-since': {
@@ -100,6 +101,7 @@ export function readOptions(parsed: ParsedArguments, host: Host): Options {
   if (parsed.has('changed-since') && parsed.has('write-baseline'))
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
   requireCompanionFlag(parsed, 'choice', ['apply-suggestion']);
+  requireCompanionFlag(parsed, 'accept-conflicts', ['apply-suggestion']);
   rejectConflictingFlags(parsed, 'apply-suggestion', ['fix', 'why', 'changed-since', 'format']);
   for (const given of parsed.positionals) rejectPathWithLine(given, host.cwd);
   const unsafe = parsed.has('unsafe-fixes');

@@ -83,7 +83,8 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
     const { file, line } = parsePathAndLine(parsed.value('apply-suggestion') ?? '', '--apply-suggestion');
     const { targets } = await findTargets([file], workspace, asked, host.cwd);
     if (targets.length !== 1) throw new Failure(`\`--apply-suggestion\` needs one file; got \`${file}\`.`);
-    await applySuggestion({ ...request, targets }, { line, choice: readChoice(parsed), diff: options.diff }, host);
+    const how = { line, choice: readChoice(parsed), diff: options.diff, acceptsConflicts: parsed.has('accept-conflicts') };
+    await applySuggestion({ ...request, targets }, how, host);
     return 0;
   }
   const input = await readStdinTarget(parsed, host, disk);

@@ -2,9 +2,11 @@
 
 import { findingOfMergedPlace } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
+import type { Range } from '../../../core/text/positions';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
-import { findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
+import { findingsOf, type Report, regionOf, suggestionsOf, suggestionsWithConflictsOf } from '../output/report';
 
 export function formatJson(report: Report): string {
   return `${JSON.stringify(jsonReport(report), null, 2)}\n`;
@@ -57,8 +59,22 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
 
 function jsonEdits(report: Report, path: string, finding: LintFinding | undefined): object {
   if (!finding) return {};
-  const { fix } = finding;
-  const suggestions = suggestionsOf(finding);
+  const { fix, noEditReason: why } = finding;
+  const placeOf = (file: string | undefined, range: Range) => ({ path: file ?? path, range: regionOf(report, file ?? path, range) });
+  const jsonSuggestion = ({ title, class: editClass, caveat, edits, conflicts }: PreparedSuggestion) => ({
+    title,
+    class: editClass,
+    ...(caveat && { caveat }),
+    ...(conflicts && { conflicts: conflicts.map((one) => ({ message: one.message, ...placeOf(one.path, one.range) })) }),
+    edits: edits.map(({ path: file, range, newText, tabStops, createsFile }) => ({
+      ...placeOf(file, range),
+      newText,
+      ...(tabStops && { tabStops }),
+      ...(createsFile && { createsFile }),
+    })),
+  });
+  const suggestions = suggestionsOf(finding).map(jsonSuggestion);
+  const suggestionsWithConflicts = suggestionsWithConflictsOf(finding).map(jsonSuggestion);
   return {
     ...(fix && {
       fix: {
@@ -68,18 +84,8 @@ function jsonEdits(report: Report, path: string, finding: LintFinding | undefine
         edits: fix.edits.map((edit) => ({ path, range: regionOf(report, path, edit.range), newText: edit.newText })),
       },
     }),
-    ...(suggestions.length > 0 && {
-      suggestions: suggestions.map(({ title, class: editClass, caveat, edits }) => ({
-        title,
-        class: editClass,
-        ...(caveat && { caveat }),
-        edits: edits.map(({ path: file = path, range: place, newText, tabStops }) => ({
-          path: file,
-          range: regionOf(report, file, place),
-          newText,
-          ...(tabStops && { tabStops }),
-        })),
-      })),
-    }),
+    ...(suggestions.length > 0 && { suggestions }),
+    ...(suggestionsWithConflicts.length > 0 && { suggestionsWithConflicts }),
+    ...(why && { whyNoEdit: { message: why.message, ...(why.range && placeOf(why.path, why.range)) } }),
   };
 }

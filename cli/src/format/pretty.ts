@@ -8,8 +8,18 @@ import { caveatsOf } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
 import { drillCommandsOf } from '../output/drill-command';
-import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
+import {
+  describeFixes,
+  describeSummary,
+  findingsOf,
+  type Report,
+  regionOf,
+  severities,
+  suggestionsOf,
+  suggestionsWithConflictsOf,
+} from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
+import { conflictLines, noEditLines } from './edit-remarks';
 import { codeFrame } from './frame';
 import { severityColour } from './severity-colour';
 import { suggestionDiff } from './suggestion-diff';
@@ -73,6 +83,14 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     return [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`];
   };
   const suggested = ({ title }: PreparedSuggestion): string => labelled('suggestion', title);
+  // The diff is left to `--apply-suggestion --diff`: the conflicts are what the user must read first.
+  const remarksOf = (one: LintFinding): readonly string[] => [
+    ...suggestionsWithConflictsOf(one).flatMap((suggestion) => [
+      labelled('suggestion with conflicts', suggestion.title),
+      ...conflictLines(report, path, suggestion).map((conflict) => `${indent}   ${conflict}`),
+    ]),
+    ...noEditLines(report, path, one).map((why) => labelled('note', why)),
+  ];
   lines.push(...related.filter((at) => !findingOfMergedPlace(at)).flatMap(see), ...fixOf(finding));
   const caveats = caveatsOf(suggestionsOf(finding));
   for (const [index, suggestion] of suggestionsOf(finding).entries()) {
@@ -83,11 +101,12 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     for (const line of suggestionDiff(suggestion, path, report.documents))
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);
   }
-  lines.push(...caveats.shared.map((caveat) => labelled('note', caveat)));
+  lines.push(...caveats.shared.map((caveat) => labelled('note', caveat)), ...remarksOf(finding));
   // For findings merged into this one, show only the titles of the edits: their diffs resemble the first.
   for (const at of related) {
     const other = findingOfMergedPlace(at);
-    if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested));
+    const isNew = (line: string): boolean => !other?.noEditReason || !lines.includes(line);
+    if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested), ...remarksOf(other).filter(isNew));
   }
   lines.push(...drillCommandsOf(report, path, finding).map((command) => labelled('drill', command)));
   const design = designCommandOf(finding);

@@ -2,7 +2,8 @@
 
 import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { RelatedPlace } from '../../../core/lint/rule';
+import type { RelatedPlace, SuggestedEdit } from '../../../core/lint/rule';
+import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import type { LintedFile } from '../../../core/workspace/linting';
 import type { CachingDisk } from '../files/disk-snapshot';
 import { comparePaths, relativePath } from '../files/shown-paths';
@@ -46,11 +47,12 @@ function withDisplayPaths<T extends ReportedFinding>(
   disk: CachingDisk,
   documents: Map<string, Document>,
 ): T {
-  const shownPath = (place: Pick<RelatedPlace, 'path'>): string | undefined => {
+  const shownPath = (place: Pick<SuggestedEdit, 'path' | 'createsFile'>): string | undefined => {
     const file = resolveRelatedPath(place, target);
+    const shown = relativePath(cwd, file);
+    if (place.createsFile) return shown;
     const source = disk.read(file);
     if (source.kind !== 'text') return undefined;
-    const shown = relativePath(cwd, file);
     if (!documents.has(shown)) documents.set(shown, documentOf(source.text));
     return shown;
   };
@@ -59,14 +61,20 @@ function withDisplayPaths<T extends ReportedFinding>(
       const path = shownPath(place);
       return path === undefined ? [] : [{ ...place, path }];
     });
+  const shownSuggestion = ({ edits, conflicts, ...rest }: PreparedSuggestion): PreparedSuggestion => ({
+    ...rest,
+    edits: shown(edits),
+    // Without its conflict, an edit would count as ready.
+    ...(conflicts && { conflicts: conflicts.map((one) => shown([one])[0] ?? { ...one, path: target.shown, range: finding.range }) }),
+  });
   const { related, noEditReason, preparedSuggestions, designSubject } = finding;
   const project = designSubject?.project === undefined ? undefined : resolveRelatedPath({ path: designSubject.project }, target);
   return {
     ...finding,
     ...(project && { designSubject: { ...designSubject, project: relativePath(cwd, project) } }),
     ...(related && { related: shown(related) }),
-    ...(noEditReason?.range && { noEditReason: shown([noEditReason])[0] }),
-    ...(preparedSuggestions && { preparedSuggestions: preparedSuggestions.map((one) => ({ ...one, edits: shown(one.edits) })) }),
+    ...(noEditReason?.range && { noEditReason: shown([noEditReason])[0] ?? { message: noEditReason.message } }),
+    ...(preparedSuggestions && { preparedSuggestions: preparedSuggestions.map(shownSuggestion) }),
   };
 }
 

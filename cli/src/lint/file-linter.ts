@@ -1,5 +1,4 @@
 /** The steps of linting one file. Their results are plain data without IR, so each can be cached. */
-import type { Refusal } from '../../../core/lint/gate/change';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ProjectFacts } from '../../../core/project/project';
@@ -7,7 +6,7 @@ import type { ReadProblem } from '../../../core/text/problem';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile, Linter } from '../../../core/workspace/linting';
-import { obstacleOf, prepareUserSuggestions, type SuggestionFormatting } from '../../../core/workspace/suggestions';
+import { offerOf, type SuggestionFormatting } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
 import type { ReportedFinding } from '../output/report';
 
@@ -53,27 +52,19 @@ export function createFileLinter(linter: Linter): FileLinter {
 /** Only this many findings per file get suggestions, because checking each suggestion lints the file again. */
 const maxFindingsWithSuggestions = 100;
 
+const tooManyFindings = { message: `Only the first ${maxFindingsWithSuggestions} findings of a file get their suggestions here.` };
+
 /** Replaces each finding's `suggestions`, which would keep the file's IR in memory, by prepared ones in `preparedSuggestions`. */
 function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionFormatting | undefined): LintResult {
   const { result } = linted;
   const failures = [...result.failures];
   const findings = result.findings.map((finding, index): ReportedFinding => {
     const { suggestions: _, whyNoEdit: __, ...plain } = finding;
-    const isOffered = formatting && index < maxFindingsWithSuggestions;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
-    const refusals = [...(finding.refusals ?? [])];
-    const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
-    const preparedSuggestions = isOffered
-      ? prepareUserSuggestions(formatting, finding, linted, (failure) => failures.push(failure), refuse)
-      : [];
-    const obstacle = isOffered && preparedSuggestions.length === 0 ? obstacleOf(finding) : undefined;
-    return {
-      ...plain,
-      ...design,
-      preparedSuggestions,
-      ...(obstacle && { noEditReason: obstacle }),
-      ...(refusals.length > 0 && { refusals }),
-    };
+    if (!formatting) return { ...plain, ...design };
+    if (index >= maxFindingsWithSuggestions) return { ...plain, ...design, ...(!finding.fix && { noEditReason: tooManyFindings }) };
+    const { suggestions, refusals, noEditReason } = offerOf(formatting, finding, linted, (failure) => failures.push(failure));
+    return { ...plain, ...design, preparedSuggestions: suggestions, noEditReason, ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };
 }

@@ -1,6 +1,7 @@
 /** The report model that all output formats read. */
 import { resolve } from 'node:path';
 import { mergeAcrossFiles, mergedFindingsOf } from '../../../core/lint/causes';
+import { hasConflicts } from '../../../core/lint/conflicts';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
@@ -163,7 +164,12 @@ export function mergeResultsByCause({ results, documents }: Findings): Findings 
   return { results: mergeAcrossFiles(results).filter(({ findings, suppressed }) => findings.length + suppressed.length > 0), documents };
 }
 
-export const suggestionsOf = ({ preparedSuggestions = [] }: ReportedFinding): readonly PreparedSuggestion[] => preparedSuggestions;
+/** The suggestions without conflicts. */
+export const suggestionsOf = ({ preparedSuggestions = [] }: ReportedFinding): readonly PreparedSuggestion[] =>
+  preparedSuggestions.filter((suggestion) => !hasConflicts(suggestion));
+
+export const suggestionsWithConflictsOf = ({ preparedSuggestions = [] }: ReportedFinding): readonly PreparedSuggestion[] =>
+  preparedSuggestions.filter(hasConflicts);
 
 /** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
 export function describeSummary({ summary, conclusion }: Report): string {
@@ -220,9 +226,13 @@ export function describeFixes(report: Report): string | undefined {
   const suggested = findingsOf(report).filter(({ finding }) =>
     mergedFindingsOf(finding).some((one) => !one.fix && suggestionsOf(one).length > 0),
   ).length;
+  const conflicting = findingsOf(report).filter(
+    ({ finding }) => !finding.fix && suggestionsOf(finding).length === 0 && suggestionsWithConflictsOf(finding).length > 0,
+  ).length;
   const sentences = [
     ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),
     ...(suggested > 0 ? [`${suggested} ${suggested === 1 ? 'has' : 'have'} a suggestion.`] : []),
+    ...(conflicting > 0 ? [`${conflicting} ${conflicting === 1 ? 'has' : 'have'} a suggestion with conflicts.`] : []),
   ];
   return sentences.length > 0 ? `${sentences.join(' ')} Apply one with \`--apply-suggestion PATH:LINE\`.` : undefined;
 }

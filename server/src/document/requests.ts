@@ -16,7 +16,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
-import type { Refusal } from '../../../core/lint/gate/change';
+import { hasConflicts } from '../../../core/lint/conflicts';
 import type { LintFinding, RuleFailure } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { parseDirectives } from '../../../core/lint/suppression';
@@ -41,7 +41,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../../core/workspace/protocol';
-import { obstacleOf, prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
+import { offerOf, suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { CachedPass } from '../../../host/cache/passes';
 import { isTooLarge, type OverlayFileSystem } from '../files/open-files';
@@ -157,13 +157,11 @@ export function createDocumentHandlers({
   // These are kept for as long as their lint, because the gate lints each edit's result. A project includes its `.formatter.exs`.
   const formattingOf = onceFor(({ settings }: LintedFile) => suggestionFormattingAt(settings, workspace));
   const checkedOf = onceFor(async (linted: LintedFile) => withCheckedFixes(linted, await formattingOf(linted)));
-  const obstacleTo = onceFor(describeObstacle);
   const preparedOf = onceFor(async (finding: LintFinding, linted: LintedFile) => {
-    const refusals: Refusal[] = [];
     const failed = ({ rule, error }: RuleFailure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
-    const suggestions = prepareUserSuggestions(await formattingOf(linted), finding, linted, failed, (refusal) => refusals.push(refusal));
-    return { suggestions, refusals };
+    const offer = offerOf(await formattingOf(linted), finding, linted, failed);
+    return { ...offer, suggestions: offer.suggestions.filter((each) => !hasConflicts(each)) };
   });
   const menusOf = onceFor((_: LintedFile) => new Map<string, Promise<readonly Action[]>>());
 
@@ -275,7 +273,7 @@ export function createDocumentHandlers({
       const findingEditsOf = (finding: LintFinding, at: number): FindingEdits => ({
         fix: finding.fix?.title,
         suggestions: prepared[at]?.suggestions ?? [],
-        obstacle: prepared[at]?.suggestions.length ? undefined : obstacleTo(finding, linted),
+        obstacle: describeObstacle(prepared[at]?.noEditReason, linted),
         refusals: prepared[at]?.refusals ?? [],
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
@@ -355,8 +353,7 @@ function isKindRequested({ only, triggerKind }: CodeActionContext, kind: string)
   return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;
 }
 
-function describeObstacle(finding: LintFinding, { settings, text, project }: LintedFile): FindingEdits['obstacle'] {
-  const obstacle = obstacleOf(finding);
+function describeObstacle(obstacle: LintFinding['noEditReason'], { settings, text, project }: LintedFile): FindingEdits['obstacle'] {
   if (!obstacle?.range) return undefined;
   const { path = settings.path, range, message } = obstacle;
   return { place: `${path}:${lineAt(lineStarts(project?.textOf(path) ?? text), range.start) + 1}`, message };

@@ -1,0 +1,22 @@
+/** The one sentence with which every front end says why a finding has no edit. */
+import { withBudget } from '../elixir/step-budget';
+import { describeRefusal } from './gate/change';
+import { type LintFinding, ruleBudget } from './linter';
+import type { NoEditReason } from './rule';
+
+/** Returns the gate's refusal, or else the finding's own reason, or else its rule's. */
+export function noEditReasonOf({ refusals: [refusal] = [], whyNoEdit, rule }: LintFinding): NoEditReason | undefined {
+  if (refusal) return { message: describeRefusal(refusal) };
+  let reason: NoEditReason | undefined;
+  try {
+    withBudget(ruleBudget, () => void (reason = whyNoEdit?.()));
+  } catch {
+    // The failure is reported for the suggestions, which do the same work.
+    return { message: 'Netsplit could not work out an edit for this code.' };
+  }
+  return reason ?? (rule.whyNoEdit === undefined ? undefined : { message: rule.whyNoEdit });
+}
+
+/** Introduces a reason. `place` is its `path:line`, if it has one. */
+export const describeNoEdit = (message: string, place?: string): string =>
+  `There is no quick fix${place === undefined ? '.' : ` because of ${place}:`} ${message}`;
