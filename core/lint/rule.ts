@@ -239,6 +239,8 @@ export interface Conflict {
   readonly path?: string;
   /** The id of a rule that reports this line after the edit. The gate accepts its new findings. */
   readonly remainsAs?: string;
+  /** Set if a passing run says nothing about this line, as with slow work under a lock. The lab then withholds the edit. */
+  readonly needsReview?: true;
 }
 
 /** An automatic correction in the finding's file. It is applied as written, without reformatting. */
