@@ -31,10 +31,11 @@ import { simulate } from './design/simulate';
 import { registerDiagnose } from './diagnosis/diagnose';
 import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
-import { createCodeActionMiddleware, registerActionPreview, showFullCaveat } from './findings/code-actions';
+import { createCodeActionMiddleware, registerActionPreview } from './findings/code-actions';
 import { createConfirmedFindingFilter } from './findings/confirmed';
 import { applyFix, chooseAction, registerFixAll } from './findings/fixes';
 import { chooseActionCommand } from './findings/light-bulb';
+import { showFullMessage } from './findings/messages';
 import { provideTasks } from './findings/tasks';
 import { lintWorkspace } from './findings/workspace';
 import { explainRule, ruleDocsFolder } from './help/pages';
@@ -81,6 +82,7 @@ export async function activate(
     pages: ruleDocsFolder(context).toString(),
     commands: [explainCommand, simulateCommand, designCommand, reproduceCommand, drillFindingCommand, configureCommand],
     commandLinks: true,
+    previewsConflicts: true,
     files: true,
   };
   const started: BaseLanguageClient = createClient({
@@ -98,7 +100,7 @@ export async function activate(
     diagnosticCollectionProvider: confirmed.collections,
     middleware: {
       provideCodeActions: createCodeActionMiddleware(() => started, confirmed),
-      executeCommand: showFullCaveat,
+      executeCommand: showFullMessage,
       ...reportClosedTabs(
         () => started,
         discardCancelledPulls(

@@ -16,7 +16,3 @@ export function noEditReasonOf({ refusals: [refusal] = [], whyNoEdit, rule }: Li
   }
   return reason ?? (rule.whyNoEdit === undefined ? undefined : { message: rule.whyNoEdit });
 }
-
-/** Introduces a reason. `place` is its `path:line`, if it has one. */
-export const describeNoEdit = (message: string, place?: string): string =>
-  `There is no quick fix${place === undefined ? '.' : ` because of ${place}:`} ${message}`;

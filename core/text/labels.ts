@@ -32,3 +32,7 @@ export function caveatsOf(labels: readonly Label[]): { readonly own: readonly st
   }
   return { own: sentences.map((ofOne) => ofOne.filter((one) => holdersOf(one).length === 1).join(' ')), shared: [...shared.values()] };
 }
+
+/** Introduces the reason why a finding has no edit. `place` is its `path:line`, if it has one. */
+export const describeNoEdit = (message: string, place?: string): string =>
+  `There is no quick fix${place === undefined ? '.' : ` because of ${place}:`} ${message}`;

@@ -57,6 +57,29 @@ export interface ConfigureArguments {
 /** Command of the server: shows its argument as a message. Used to show a suggestion's caveat after its edit is applied. */
 export const caveatCommand = 'netsplit.showCaveat';
 
+/** Command of the server: says why a finding has no edit, and goes to the line that prevents one. Its argument is a `Remark`. */
+export const whyNoEditCommand = 'netsplit.showWhyNoEdit';
+
+/** A conflict of an edit, or the reason why a finding has no edit. */
+export interface Remark {
+  readonly message: string;
+  /** `label` is the `path:line` to show. */
+  readonly place?: {
+    readonly uri: string;
+    readonly range: Record<'start' | 'end', { readonly line: number; readonly character: number }>;
+    readonly label: string;
+  };
+}
+
+/** The `data` of a code action with conflicts, for a client with `previewsConflicts`. */
+export interface ConflictData {
+  readonly conflicts: readonly Required<Remark>[];
+  /** A race file that can judge the edit, as the argument of `reproduceCommand`. */
+  readonly race?: ReproduceArguments;
+}
+
+export const applyAnywayTitle = 'Apply Anyway';
+
 /** Command of the client: runs and shows a scenario that comes with Netsplit; its argument is `SimulateArguments`. */
 export const simulateCommand = 'netsplit.simulate';
 
@@ -136,6 +159,8 @@ export interface InitializationOptions {
   readonly commands?: readonly string[];
   /** Whether the client runs `command:` links to `explainCommand` and `fixCommand`. */
   readonly commandLinks?: boolean;
+  /** Whether the client shows the `ConflictData` of a code action before it applies the edit. */
+  readonly previewsConflicts?: boolean;
   /** Whether the client handles the `listDirectory` and `readFile` requests. */
   readonly files?: boolean;
   /** The `netsplit` settings, for clients that do not support `workspace/configuration`. */

@@ -11,11 +11,9 @@ import {
   type InitializeParams,
   type InitializeResult,
   LSPErrorCodes,
-  MessageType,
   PositionEncodingKind,
   ResponseError,
   type SemanticTokens,
-  ShowMessageNotification,
   TextDocumentSyncKind,
   TextDocuments,
   type WorkDoneProgressParams,
@@ -34,7 +32,6 @@ import { pathWithin, placeIn } from '../../core/workspace/places';
 import {
   type ClusterFacts,
   type ClusterFactsParams,
-  caveatCommand,
   clusterFactsRequest,
   drillsInFile,
   type EvidenceParams,
@@ -75,6 +72,7 @@ import { fileContextAt } from './project/file-context';
 import { reviewAt } from './project/review';
 import { createEvidenceHandler } from './project/rule-evidence';
 import { supportOf } from './protocol/client-capabilities';
+import { executeCommand, serverCommands } from './protocol/commands';
 import { errorStackOrMessage, logRejection } from './protocol/logged-failures';
 import { parseSettings, pulledSettings, pushedSettings, withUnknownRulesLogged } from './protocol/settings';
 import { afterShutdownMethod } from './protocol/shutdown';
@@ -253,12 +251,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   connection.onCodeAction((request, token) =>
     respondWithFallback(connection, 'textDocument/codeAction', token, [], yieldTo(answers.codeActions(request, token))),
   );
-  connection.onExecuteCommand(async ({ command, arguments: [message] = [] }) => {
-    if (command !== caveatCommand || typeof message !== 'string')
-      return new ResponseError(ErrorCodes.InvalidParams, `Netsplit's only command is ${caveatCommand}, with a text.`);
-    await connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Info, message });
-    return null;
-  });
+  connection.onExecuteCommand((request) => executeCommand(connection, support, request));
   connection.onHover((request, token) =>
     respondWithFallback(connection, 'textDocument/hover', token, null, yieldTo(answers.hover(request))),
   );
@@ -340,7 +333,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
         positionEncoding: PositionEncodingKind.UTF16,
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix, convert.fixAllKind] },
-        executeCommandProvider: { commands: [caveatCommand] },
+        executeCommandProvider: { commands: serverCommands },
         hoverProvider: true,
         ...(support.folders && { workspace: { workspaceFolders: { supported: true, changeNotifications: true } } }),
         ...(support.pull &&

@@ -1,7 +1,7 @@
 /** A suggestion's conflicts and the reason for having no edit, as lines for terminals and assistants. */
 import type { LintFinding } from '../../../core/lint/linter';
-import { describeNoEdit } from '../../../core/lint/no-edit';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
+import { describeNoEdit } from '../../../core/text/labels';
 import type { Range } from '../../../core/text/positions';
 import { type Findings, regionOf } from '../output/report';
 import { oneLine } from '../terminal/text';

@@ -22,13 +22,14 @@ import {
   CodeActionKind,
   CodeActionRequest,
   Command,
+  CreateFile,
   type Middleware,
   type CodeAction as SentAction,
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
 import { applyEdits } from '../../../core/text/positions';
-import { type BaselineParams, caveatCommand, designCommand, explainCommand } from '../../../core/workspace/protocol';
+import { type BaselineParams, type ConflictData, caveatCommand, designCommand, reproduceCommand } from '../../../core/workspace/protocol';
 import { connectTitle } from '../../webview/preview/page';
 import { investigateActions } from '../chat/investigate';
 import { ruleOf } from '../chat/subjects';
@@ -101,26 +102,35 @@ export const isFixOf = (rule: string, action: SentAction): boolean =>
 export const caveatOf = ({ command }: SentAction): string | undefined =>
   command?.command === caveatCommand ? command.arguments?.[0] : undefined;
 
+const conflictDataOf = ({ data }: SentAction): ConflictData | undefined => data;
+
 const previewCommand = '_netsplit.previewEdit';
 
 /** Converts a code action. One that needs confirmation becomes a command that opens the preview. */
 export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Promise<CodeAction> {
   const { edit, ...rest } = sent;
-  if (!edit?.changeAnnotations) return convertActionWithEdit(client, sent);
+  if (!edit?.changeAnnotations && !conflictDataOf(sent)) return convertActionWithEdit(client, sent);
   return client.protocol2CodeConverter.asCodeAction({ ...rest, command: Command.create(sent.title, previewCommand, sent) });
 }
 
 export function registerActionPreview(client: BaseLanguageClient): Disposable {
   return commands.registerCommand(previewCommand, async (sent: SentAction) => {
     const documentChanges = (sent.edit?.documentChanges ?? []).filter(TextDocumentEdit.is);
-    const files = await Promise.all(documentChanges.map((change) => fileChangeOf(client, change)));
+    const created = (sent.edit?.documentChanges ?? []).filter(CreateFile.is).map(({ uri }) => uri);
+    const files = await Promise.all(
+      documentChanges.map((change) => (created.includes(change.textDocument.uri) ? newFileOf : fileChangeOf)(client, change)),
+    );
     if (!client.validateWorkspaceEdit({ documentChanges }))
       return void window.showErrorMessage('The fix was not applied: the file has changed.');
     const rank = ({ uri, edits }: FileChange) =>
       edits?.[0] instanceof SnippetTextEdit ? 0 : `${uri}` === `${window.activeTextEditor?.document.uri}` ? 1 : 2;
     const caveat = caveatOf(sent);
+    const { conflicts = [], race } = conflictDataOf(sent) ?? {};
+    const convert = client.protocol2CodeConverter;
     await showPreview({
       title: sent.title,
+      conflicts: conflicts.map(({ message, place }) => ({ message, uri: convert.asUri(place.uri), range: convert.asRange(place.range) })),
+      ...(race && { writeRace: () => commands.executeCommand(reproduceCommand, race) }),
       caveats: caveat ? [caveat] : [],
       files: files.sort((a, b) => rank(a) - rank(b)),
       // A later save of only one file would leave half of the edit on disk. Tab stops must be filled in first.
@@ -135,6 +145,11 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
 async function offerDiscovery(): Promise<void> {
   if (await window.showInformationMessage('Nothing connects the nodes yet, so each still runs alone.', connectTitle))
     await commands.executeCommand(designCommand, { answers: { kind: 'cluster' } });
+}
+
+async function newFileOf(client: BaseLanguageClient, { textDocument, edits }: TextDocumentEdit): Promise<FileChange> {
+  const text = edits.map((edit) => ('newText' in edit ? edit.newText : '')).join('');
+  return { uri: client.protocol2CodeConverter.asUri(textDocument.uri), before: undefined, text };
 }
 
 async function fileChangeOf(client: BaseLanguageClient, change: TextDocumentEdit): Promise<FileChange> {
@@ -180,13 +195,6 @@ function snippetEditsOf({ protocol2CodeConverter: convert }: BaseLanguageClient,
 function withRuleIdArgument(command: Command, { diagnostics }: SentAction): Command {
   return command.command === caveatCommand ? { ...command, arguments: [command.arguments?.[0], diagnostics?.[0]?.code] } : command;
 }
-
-/** Shows a fix's caveat in a notification with a button. Without a button, VS Code truncates the message to one line. */
-export const showFullCaveat: NonNullable<Middleware['executeCommand']> = (command, given, next) => {
-  const [caveat, rule] = given;
-  if (command !== caveatCommand || typeof caveat !== 'string') return next(command, given);
-  void window.showInformationMessage(caveat, 'Explain the Rule').then((choice) => choice && commands.executeCommand(explainCommand, rule));
-};
 
 /** The ids that `withoutArguments` has registered, keyed by command and arguments: one per distinct caveat. */
 const boundCommands = new Map<string, string>();

@@ -1,6 +1,6 @@
 /** Keeps a finding to five entries in the light bulb. Its other actions move into two lists, which open from there. */
 import type { CodeAction, Diagnostic } from 'vscode-languageclient';
-import { designCommand, explainCommand } from '../../../core/workspace/protocol';
+import { designCommand, explainCommand, whyNoEditCommand } from '../../../core/workspace/protocol';
 
 /** Lets the user choose among the actions that are its arguments. */
 export const chooseActionCommand = '_netsplit.chooseAction';
@@ -29,7 +29,8 @@ export function lightBulbEntries(actions: readonly CodeAction[], isOfRace: (diag
   const others = actions.filter((action) => !isDisabling(action));
   const running = (id: string) => others.filter(({ command }) => command?.command === id);
   const best = firstOfEachFinding(others.filter(isEdit));
-  const byImportance = [...new Set([...best, ...running(designCommand), ...firstOfEachFinding(running(explainCommand)), ...others])];
+  const leading = [...best, ...running(whyNoEditCommand), ...running(designCommand), ...firstOfEachFinding(running(explainCommand))];
+  const byImportance = [...new Set([...leading, ...others])];
 
   /** Returns the actions that are left over if each finding has this many entries. */
   function overflow(room: number): readonly CodeAction[] {

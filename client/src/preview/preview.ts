@@ -1,13 +1,17 @@
 /** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
 import { commands, Disposable, type TextEditor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
 import { designCommand } from '../../../core/workspace/protocol';
-import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
+import { conflictId, type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
 import { showOutcome } from '../ui/outcome';
 import type { Outcome } from '../workspace/knowledge-base';
 import { applyChanges, type FileChange, type FileState, namesOf, readFileStates, staleFiles } from './changes';
+import { describeConflict, type ProposedConflict, remindOfConflicts, showConflict } from './conflicts';
 import { saveChanges, saveOnUndo } from './save';
 
-export interface Proposal extends PreviewText {
+export interface Proposal extends Omit<PreviewText, 'conflicts' | 'offersRace'> {
+  readonly conflicts?: readonly ProposedConflict[];
+  /** Writes a race file that can judge the edit. */
+  writeRace?(): Thenable<unknown>;
   /** The first file gets the focus after *Apply*, so that its tab stops and *Undo* work. */
   readonly files: readonly FileChange[];
   /** The label of the action that computes the changes again. Named in the error when files have changed meanwhile. */
@@ -47,6 +51,7 @@ function refuseStale(stale: readonly FileState[], { again }: Proposal): void {
 async function open(proposal: Proposal): Promise<undefined> {
   latestProposal = proposal;
   const shown = await readFileStates(proposal.files);
+  const conflicts = await Promise.all((proposal.conflicts ?? []).map(describeConflict));
   if (proposal !== latestProposal) return;
   refuseStale(staleFiles(shown), proposal);
   origin = window.activeTextEditor;
@@ -54,13 +59,21 @@ async function open(proposal: Proposal): Promise<undefined> {
   const options = { enableScripts: true, enableFindWidget: true, enableCommandUris: [designCommand], localResourceRoots: [] };
   const panel = window.createWebviewPanel('netsplit.preview', previewTitle, ViewColumn.Active, options);
   const files = shown.map(({ uri, before, text }) => ({ path: workspace.asRelativePath(uri), before, text }));
-  panel.webview.html = previewPage(proposal, files, crypto.randomUUID());
-  const listener = panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discardAndReturn()));
+  panel.webview.html = previewPage({ ...proposal, conflicts, offersRace: proposal.writeRace !== undefined }, files, crypto.randomUUID());
+  const listener = panel.webview.onDidReceiveMessage((button: unknown) => onClick(button, proposal));
   panel.onDidDispose(() => {
     listener.dispose();
     if (pending?.panel === panel) setPending(undefined);
   });
   setPending({ proposal, shown, panel });
+}
+
+async function onClick(id: unknown, { conflicts = [], writeRace }: Proposal): Promise<void> {
+  if (id === 'apply') return report(apply());
+  const conflict = conflicts.find((_, index) => id === conflictId(index));
+  if (conflict) return void (await showConflict(conflict, ViewColumn.Beside));
+  await discardAndReturn();
+  if (id === 'race') await writeRace?.();
 }
 
 function setPending(preview: typeof pending): void {
@@ -102,5 +115,6 @@ async function apply(): Promise<Outcome | undefined> {
     // Closed last: its editor group could close with it, and the file would then cover a result page.
     panel.dispose();
   }
+  void remindOfConflicts(proposal.conflicts ?? [], proposal.files);
   return proposal.onApplied?.();
 }

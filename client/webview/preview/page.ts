@@ -3,7 +3,7 @@ import { structuredPatch } from 'diff';
 import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
-import { type DesignArguments, designCommand } from '../../../core/workspace/protocol';
+import { applyAnywayTitle, type DesignArguments, designCommand } from '../../../core/workspace/protocol';
 import { type Checklist, type ChecklistItem, checklistTitle, exampleTitleOf } from '../../../design/show/deployment';
 import { type WarningGroup, warningsTitle } from '../../../design/show/warnings';
 import { tokensOf } from '../tokens';
@@ -15,6 +15,9 @@ export const connectTitle = 'Connect the nodes…';
 
 export interface PreviewText {
   readonly title: string;
+  readonly conflicts?: readonly PreviewConflict[];
+  /** Whether a race can judge the conflicts. */
+  readonly offersRace?: boolean;
   /** What to know before applying. */
   readonly caveats: readonly string[];
   readonly warnings?: readonly WarningGroup[];
@@ -25,6 +28,17 @@ export interface PreviewText {
   readonly saves: boolean;
 }
 
+export interface PreviewConflict {
+  readonly message: string;
+  /** `path:line`. */
+  readonly place: string;
+  /** The text of that line. */
+  readonly code: string;
+}
+
+/** The message that the link of a conflict posts. */
+export const conflictId = (index: number): string => `conflict-${index}`;
+
 interface PreviewFile {
   readonly path: string;
   /** Undefined for a new file. */
@@ -33,7 +47,7 @@ interface PreviewFile {
 }
 
 const script = `const api = acquireVsCodeApi();
-for (const button of document.querySelectorAll('button')) button.onclick = () => api.postMessage(button.id);
+for (const control of document.querySelectorAll('button, a[id]')) control.onclick = () => (api.postMessage(control.id), false);
 if (navigator.userAgent.includes('Macintosh')) document.querySelector('kbd').textContent = 'Cmd+Enter';
 const header = document.querySelector('header');
 new ResizeObserver(() => document.documentElement.style.setProperty('--header', header.offsetHeight + 'px')).observe(header);
@@ -41,7 +55,7 @@ scrollTo(0, api.getState()?.top ?? 0);
 onscroll = () => api.setState({ top: scrollY });`;
 
 export function previewPage(
-  { title, caveats, warnings = [], steps = [], checklist = [], saves }: PreviewText,
+  { title, conflicts = [], offersRace = false, caveats, warnings = [], steps = [], checklist = [], saves }: PreviewText,
   files: readonly PreviewFile[],
   nonce: string,
 ): string {
@@ -50,6 +64,7 @@ export function previewPage(
     ...(created < files.length ? [countWithNoun(files.length - created, 'changed file')] : []),
     ...(created > 0 ? [countWithNoun(created, 'new file')] : []),
   ];
+  const applyTitle = conflicts.length > 0 ? applyAnywayTitle : 'Apply';
   const caveat = caveats.map((each) => `<p>${withWizardLinks(proseToHtml(each))}</p>`).join('');
   // Changes to the user's own code come first: they are short, and would be lost below the new files.
   const ordered = [...files].sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
@@ -57,12 +72,25 @@ export function previewPage(
     title: previewTitle,
     allowed: `style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'`,
     head: `<style nonce="${nonce}">${sharedPageCss}${tokensStyle}${style}</style>`,
-    body: `<h1>${proseToHtml(title)}</h1><header>
+    body: `<h1>${proseToHtml(title)}</h1>${conflictsSection(conflicts, offersRace)}<header>
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
-<div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
+<div class="actions"><button id="apply">${applyTitle} <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
 <span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
 <main>${warningsSection(warnings)}${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
+}
+
+function conflictsSection(conflicts: readonly PreviewConflict[], offersRace: boolean): string {
+  if (conflicts.length === 0) return '';
+  const items = conflicts.map(
+    ({ message, place, code }, index) =>
+      `<li><p><a id="${conflictId(index)}" href="#">${escapeXml(place)}</a> ${proseToHtml(message)}</p><code class="line">${escapeXml(code)}</code></li>`,
+  );
+  const race =
+    '<p><a id="race" href="#">Let a race judge this edit…</a> <span class="quiet">Run the race file that opens, then choose “Find a fix”.</span></p>';
+  const lead = `Check or change ${conflicts.length === 1 ? 'this line' : 'these lines'}, or the edit may be wrong.`;
+  const heading = `<h2>${countWithNoun(conflicts.length, 'conflict')} <span class="quiet">${lead}</span></h2>`;
+  return `<section class="after conflicts" aria-label="Conflicts">${heading}<ol>${items.join('')}</ol>${offersRace ? race : ''}</section>`;
 }
 
 /** The command that a caveat names becomes a link to the wizard. The link's ellipsis replaces a full stop. */

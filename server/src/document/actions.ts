@@ -5,6 +5,7 @@ import { hasTodo } from '../../../core/drafts/placeholders';
 import { groupBy } from '../../../core/elixir/facts';
 import { correctedExampleOf } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
+import type { Conflict, NoEditReason } from '../../../core/lint/rule';
 import type { PreparedEdit, PreparedSuggestion } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
 import type { Label } from '../../../core/text/labels';
@@ -14,8 +15,8 @@ import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { fixAll, nonConflictingFixes, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
-import type { ConfigureArguments, DesignArguments, LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
-import type { SuggestionFormatting } from '../../../core/workspace/suggestions';
+import type { ConfigureArguments, DesignArguments, LabFile, Remark, ReproduceArguments } from '../../../core/workspace/protocol';
+import type { Offer, SuggestionFormatting } from '../../../core/workspace/suggestions';
 import { modelIdOfRule } from '../../../design/simulate/rule-presets';
 import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
@@ -28,15 +29,18 @@ export interface Action extends Label {
   /** Whether the editor may apply this action as the default fix (LSP `isPreferred`). */
   readonly preferred?: boolean;
   readonly edits?: readonly PreparedEdit[];
+  readonly conflicts?: readonly Conflict[];
+  /** For an edit with conflicts: a race file that can judge it. */
+  readonly race?: ReproduceArguments;
   /** Edits to another file, possibly outside the project. `text` is undefined if that file does not exist yet. */
   readonly elsewhere?: { readonly file: string; readonly text: string | undefined; readonly edits: readonly TextEdit[] };
-  /** A command for the client to run instead of an edit. */
+  /** A command to run instead of an edit. */
   readonly command?: ActionCommand;
 }
 
 /**
- * A client-side command. It opens a rule's page, the simulator, the design wizard or a new race or drill file, or changes the
- * configuration.
+ * A command that opens a rule's page, the simulator, the design wizard or a new race or drill file, changes the configuration, or says why
+ * there is no edit. All but the last are the client's.
  */
 export type ActionCommand =
   | { readonly name: 'explain'; readonly rule: string; readonly heading?: string }
@@ -44,12 +48,14 @@ export type ActionCommand =
   | { readonly name: 'simulate'; readonly preset: string }
   | { readonly name: 'design'; readonly design: DesignArguments }
   | { readonly name: 'reproduce'; readonly file: ReproduceArguments }
-  | { readonly name: 'drill'; readonly file: ReproduceArguments };
+  | { readonly name: 'drill'; readonly file: ReproduceArguments }
+  | { readonly name: 'why'; readonly reason: Remark; readonly rule: string };
 
 /** The inputs of `quickActions` other than the findings: the client's commands and the precomputed suggestions. */
 export interface ActionInputs {
   readonly commands: ReadonlySet<ActionCommand['name']>;
-  readonly preparedSuggestions: ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>;
+  readonly offers: ReadonlyMap<LintFinding, Offer>;
+  locate(reason: NoEditReason): Remark;
   /** The action that declares the project clustered. Set if a finding was downgraded because no cluster was detected. */
   readonly declaration: Action | undefined;
 }
@@ -59,20 +65,29 @@ export function quickActions(
   linted: LintedFile,
   factsOf: FileLinter['factsOf'],
   findings: readonly LintFinding[],
-  { commands, preparedSuggestions, declaration }: ActionInputs,
+  { commands, offers, locate, declaration }: ActionInputs,
 ): readonly Action[] {
   const byRule = [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()];
   const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
-  const suggested = (finding: LintFinding): readonly PreparedSuggestion[] => preparedSuggestions.get(finding) ?? [];
+  const suggested = (finding: LintFinding): readonly PreparedSuggestion[] => offers.get(finding)?.suggestions ?? [];
   const withoutEdit = byRule.filter((finding) => !finding.fix && suggested(finding).length === 0);
+  const whyAction = (finding: LintFinding): readonly Action[] => {
+    const { noEditReason } = offers.get(finding) ?? {};
+    const rule = finding.rule.id;
+    const title = `Why is there no quick fix${byRule.length > 1 ? ` for ${rule}` : ''}?`;
+    return noEditReason ? [{ title, kind: 'fix', findings: [finding], command: { name: 'why', reason: locate(noEditReason), rule } }] : [];
+  };
+  const raceOf = (finding: LintFinding) =>
+    commands.has('reproduce') ? reproduceActions(linted, [finding], 'reproduce')[0]?.command : undefined;
   const designing = commands.has('design') ? designActions(linted, findings) : [];
   const leading = designing.filter((design) => design.findings.some((finding) => hasBetterDesign(linted, finding, suggested(finding))));
   return [
     ...findings.flatMap(fixActionOf),
     ...leading,
-    ...findings.flatMap((finding) => suggested(finding).map((prepared) => suggestionActionOf(finding, prepared))),
+    ...findings.flatMap((finding) => suggested(finding).map((prepared) => suggestionActionOf(finding, prepared, raceOf))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
     ...(commands.has('explain') ? withoutEdit.flatMap((finding) => showHowToFixAction(finding, byRule.length > 1)) : []),
+    ...withoutEdit.flatMap(whyAction),
     ...designing.filter((design) => !leading.includes(design)),
     ...(declaration ? [declaration] : []),
     ...(commands.has('reproduce') ? reproduceActions(linted, findings, 'reproduce') : []),
@@ -99,8 +114,14 @@ function showHowToFixAction(finding: LintFinding, namesRule: boolean): readonly 
   return heading === undefined ? [] : [{ title, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id, heading } }];
 }
 
-function suggestionActionOf(finding: LintFinding, prepared: PreparedSuggestion): Action {
-  return { ...prepared, kind: 'fix', findings: [finding] };
+function suggestionActionOf(
+  finding: LintFinding,
+  prepared: PreparedSuggestion,
+  raceOf: (finding: LintFinding) => ActionCommand | undefined,
+): Action {
+  // The lab tries no edit with a value to fill in, or with a conflict that only a person can judge.
+  const race = prepared.class === 'fix' && prepared.conflicts?.every(({ needsReview }) => !needsReview) ? raceOf(finding) : undefined;
+  return { ...prepared, kind: 'fix', findings: [finding], ...(race?.name === 'reproduce' && { race: race.file }) };
 }
 
 /** Returns one "Design this…" action per use case and module. If there are several, each title includes its rule. */

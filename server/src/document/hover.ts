@@ -1,12 +1,14 @@
 /** Builds the Markdown of hovers: a finding's rationale and edits, or an explanation of a library call or a quorum. */
 
 import { reasonOf } from '../../../core/lint/explain';
-import { describeRefusal, type Refusal } from '../../../core/lint/gate/change';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import type { Lesson } from '../../../core/teach/lesson';
+import { describeNoEdit } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
+import { countWithNoun } from '../../../core/text/words';
+import type { Remark } from '../../../core/workspace/protocol';
 
 /** A link in a hover. Rendered as plain text if `href` is undefined. */
 export interface Link {
@@ -18,10 +20,7 @@ export interface FindingEdits {
   /** The title of the finding's fix, as shown in the code action menu. */
   readonly fix: string | undefined;
   readonly suggestions: readonly PreparedSuggestion[];
-  /** The code that prevents an edit: its `path:line`, and why. */
-  readonly obstacle?: { readonly place: string; readonly message: string } | undefined;
-  /** The edits that the gate has refused. */
-  readonly refusals?: readonly Refusal[];
+  readonly noEditReason: Remark | undefined;
   /** Returns a link that applies the code action with this title, if the client supports command links. */
   hrefOf(title: string): string | undefined;
 }
@@ -31,12 +30,14 @@ export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdi
   return [reasonOf(pageOf(rule)), ...(findingEdits ? editParagraphs(findingEdits) : []), linkText(explain)].join('\n\n');
 }
 
-/** Lists the titles of the edits. Their caveats come with the code action. */
-function editParagraphs({ fix, suggestions, obstacle, refusals = [], hrefOf }: FindingEdits): readonly string[] {
-  const titles = [...(fix === undefined ? [] : [fix]), ...suggestions.map(({ title }) => title)];
-  const items = titles.map((title) => `- Fix: ${linkText({ text: title, href: hrefOf(title) })}`);
-  if (obstacle) return [proseMarkdown(`There is no quick fix because of \`${obstacle.place}\`: ${obstacle.message}`)];
-  return items.length === 0 ? refusals.map((refusal) => proseMarkdown(describeRefusal(refusal))) : [items.join('\n')];
+/** Lists the titles of the edits, or says why there is none. Caveats and conflicts come with the code action. */
+function editParagraphs({ fix, suggestions, noEditReason, hrefOf }: FindingEdits): readonly string[] {
+  const item = ({ title, conflicts }: Pick<PreparedSuggestion, 'title' | 'conflicts'>): string =>
+    `- Fix: ${linkText({ text: title, href: hrefOf(title) })}${conflicts ? ` (${countWithNoun(conflicts.length, 'conflict')})` : ''}`;
+  const items = [...(fix === undefined ? [] : [{ title: fix }]), ...suggestions].map(item);
+  if (items.length > 0) return [items.join('\n')];
+  const { message, place } = noEditReason ?? {};
+  return message === undefined ? [] : [proseMarkdown(describeNoEdit(message, place && `\`${place.label}\``))];
 }
 
 /** Returns the hover for a rule id in a suppression comment. */

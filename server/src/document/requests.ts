@@ -16,7 +16,6 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
-import { hasConflicts } from '../../../core/lint/conflicts';
 import type { LintFinding, RuleFailure } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { parseDirectives } from '../../../core/lint/suppression';
@@ -24,7 +23,6 @@ import { isElixir as isElixirFile, manifestKindOf } from '../../../core/project/
 import { lessonAt } from '../../../core/teach/teach';
 import { getOrCreate } from '../../../core/text/collections';
 import { isNotebook } from '../../../core/text/livebook';
-import { lineAt, lineStarts } from '../../../core/text/positions';
 import { textOf } from '../../../core/workspace/files';
 import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile } from '../../../core/workspace/linting';
@@ -54,6 +52,7 @@ import { hideBaseline } from './hide-baseline';
 import { type FindingEdits, findingText, type Link, lessonText, ruleText } from './hover';
 import { createLintOnce, type ShownLinter, timedLint } from './last-lint';
 import type { FileLinter, LintService } from './linting';
+import { locateConflict, locateReason, offerTo } from './offers';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
@@ -160,8 +159,7 @@ export function createDocumentHandlers({
   const preparedOf = onceFor(async (finding: LintFinding, linted: LintedFile) => {
     const failed = ({ rule, error }: RuleFailure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
-    const offer = offerOf(await formattingOf(linted), finding, linted, failed);
-    return { ...offer, suggestions: offer.suggestions.filter((each) => !hasConflicts(each)) };
+    return offerTo(support, offerOf(await formattingOf(linted), finding, linted, failed));
   });
   const menusOf = onceFor((_: LintedFile) => new Map<string, Promise<readonly Action[]>>());
 
@@ -169,17 +167,19 @@ export function createDocumentHandlers({
   const checkedAt = async (linted: LintedFile, start: number, end: number): Promise<LintedFile> =>
     linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? checkedOf(linted) : linted;
 
-  const suggestionsFor = async (findings: readonly LintFinding[], linted: LintedFile) =>
-    new Map(await Promise.all(findings.map(async (finding) => [finding, (await preparedOf(finding, linted)).suggestions] as const)));
-
   /** Returns the light bulb's actions for some of the findings of `linted`. */
-  function menuFor(findings: readonly LintFinding[], linted: LintedFile, { factsOf }: FileLinter): Promise<readonly Action[]> {
+  function menuFor(findings: readonly LintFinding[], uri: string, linted: LintedFile, { factsOf }: FileLinter): Promise<readonly Action[]> {
     const key = findings.map((finding) => linted.result.findings.indexOf(finding)).join();
     return getOrCreate(menusOf(linted), key, async () => {
-      const preparedSuggestions = await suggestionsFor(findings, linted);
+      const offers = new Map(await Promise.all(findings.map(async (finding) => [finding, await preparedOf(finding, linted)] as const)));
       const declaration = declareCluster(findings, linted.settings, support);
       return [
-        ...quickActions(linted, factsOf, findings, { commands, preparedSuggestions, declaration }),
+        ...quickActions(linted, factsOf, findings, {
+          commands,
+          offers,
+          locate: (reason) => locateReason(reason, uri, linted),
+          declaration,
+        }),
         ...disableForProject(findings, linted, support),
       ];
     });
@@ -246,7 +246,7 @@ export function createDocumentHandlers({
         ? await fixAllSafe(linted, linter.lint, await formattingOf(linted))
         : undefined;
       const toFix = isKindRequested(context, CodeActionKind.QuickFix) ? findings : [];
-      const actions = [...(await menuFor(toFix, linted, linter)), ...(fixAll ? [fixAll] : [])];
+      const actions = [...(await menuFor(toFix, uri, linted, linter)), ...(fixAll ? [fixAll] : [])];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {
         const own = toDiagnostic(lines, shownAs(finding), uri, linted);
         return asked.find((diagnostic) => diagnostic.code === own.code && haveSameStart(diagnostic, own)) ?? own;
@@ -254,7 +254,10 @@ export function createDocumentHandlers({
       const converted = await Promise.all(
         actions.map(async (action) => {
           const edits = await editsOf(action, { uri, version, text: linted.text }, linted);
-          return edits && convert.toCodeAction(action, toWorkspaceEdit(action, edits, uri, support), diagnosticOf);
+          if (!edits) return undefined;
+          const plain = convert.toCodeAction(action, toWorkspaceEdit(action, edits, uri, support), diagnosticOf);
+          const conflicts = action.conflicts?.map((conflict) => locateConflict(conflict, uri, linted)) ?? [];
+          return convert.withConflictsShown(plain, action, conflicts, support);
         }),
       );
       const current = converted.filter((action) => action !== undefined);
@@ -273,8 +276,7 @@ export function createDocumentHandlers({
       const findingEditsOf = (finding: LintFinding, at: number): FindingEdits => ({
         fix: finding.fix?.title,
         suggestions: prepared[at]?.suggestions ?? [],
-        obstacle: describeObstacle(prepared[at]?.noEditReason, linted),
-        refusals: prepared[at]?.refusals ?? [],
+        noEditReason: prepared[at]?.noEditReason && locateReason(prepared[at].noEditReason, uri, linted),
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
           return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
@@ -351,10 +353,4 @@ function haveSameStart(a: Diagnostic, b: Diagnostic): boolean {
 function isKindRequested({ only, triggerKind }: CodeActionContext, kind: string): boolean {
   if (only) return only.some((wanted) => kind === wanted || kind.startsWith(`${wanted}.`));
   return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;
-}
-
-function describeObstacle(obstacle: LintFinding['noEditReason'], { settings, text, project }: LintedFile): FindingEdits['obstacle'] {
-  if (!obstacle?.range) return undefined;
-  const { path = settings.path, range, message } = obstacle;
-  return { place: `${path}:${lineAt(lineStarts(project?.textOf(path) ?? text), range.start) + 1}`, message };
 }

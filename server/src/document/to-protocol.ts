@@ -17,6 +17,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import type { RelatedPlace, Severity } from '../../../core/lint/rule';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
 import {
+  type ConflictData,
   caveatCommand,
   configureCommand,
   designCommand,
@@ -25,8 +26,10 @@ import {
   reproduceCommand,
   type SimulateArguments,
   simulateCommand,
+  whyNoEditCommand,
 } from '../../../core/workspace/protocol';
 import type { ClientSupport } from '../protocol/client-capabilities';
+import { type ConflictingEdit, confirmEditCommand } from '../protocol/commands';
 import type { Action, ActionCommand } from './actions';
 import { plainText } from './hover';
 
@@ -120,9 +123,25 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
   };
 }
 
+/** Hands the conflicts to a client that previews them. Any other client gets no edit, but a command that asks first. */
+export function withConflictsShown(
+  converted: CodeAction,
+  { title, caveat, race }: Action,
+  conflicts: ConflictData['conflicts'],
+  { options }: ClientSupport,
+): CodeAction {
+  const { edit, ...rest } = converted;
+  if (!edit || conflicts.length === 0) return converted;
+  const data: ConflictData = { conflicts, ...(race && { race }) };
+  if (options.previewsConflicts) return { ...converted, data };
+  const asked: ConflictingEdit = { title, caveat, conflicts, edit };
+  return { ...rest, command: { title, command: confirmEditCommand, arguments: [asked] } };
+}
+
 function toCommand(title: string, command: ActionCommand): Command {
   if (command.name === 'explain')
     return { title, command: explainCommand, arguments: [command.rule, ...(command.heading ? [command.heading] : [])] };
+  if (command.name === 'why') return { title, command: whyNoEditCommand, arguments: [command.reason, command.rule] };
   if (command.name === 'configure') return { title, command: configureCommand, arguments: [command.configure] };
   if (command.name === 'design') return { title, command: designCommand, arguments: [command.design] };
   if (command.name === 'reproduce') return { title, command: reproduceCommand, arguments: [command.file] };

@@ -16,6 +16,9 @@ export interface ClientSupport {
   readonly snippetEdits: boolean;
   readonly changeAnnotations: boolean;
   readonly createsFiles: boolean;
+  /** Whether the server can ask the user a question, and then apply an edit. */
+  readonly asksBeforeEdit: boolean;
+  readonly showsDocuments: boolean;
   readonly codeActionLiterals: boolean;
   readonly hoverMarkdown: boolean;
   readonly relatedInformation: boolean;
@@ -24,7 +27,7 @@ export interface ClientSupport {
 }
 
 export function supportOf(params: InitializeParams): ClientSupport {
-  const { textDocument, workspace } = params.capabilities;
+  const { textDocument, workspace, window } = params.capabilities;
   const options: unknown = params.initializationOptions;
   // Read the display capabilities from `diagnostic` if the client declares them there, and otherwise from `publishDiagnostics`.
   const display = textDocument?.diagnostic?.relatedInformation === undefined ? textDocument?.publishDiagnostics : textDocument.diagnostic;
@@ -41,6 +44,8 @@ export function supportOf(params: InitializeParams): ClientSupport {
     snippetEdits: workspace?.workspaceEdit?.snippetEditSupport === true,
     changeAnnotations: workspace?.workspaceEdit?.changeAnnotationSupport !== undefined,
     createsFiles: workspace?.workspaceEdit?.resourceOperations?.includes('create') === true,
+    asksBeforeEdit: workspace?.applyEdit === true && window?.showMessage !== undefined,
+    showsDocuments: window?.showDocument?.support === true,
     codeActionLiterals: textDocument?.codeAction?.codeActionLiteralSupport !== undefined,
     hoverMarkdown: textDocument?.hover?.contentFormat?.includes(MarkupKind.Markdown) === true,
     relatedInformation: display?.relatedInformation === true,
@@ -52,11 +57,12 @@ export function supportOf(params: InitializeParams): ClientSupport {
 /** Options of a different shape are assumed to be meant for another server, and are ignored. */
 function isInitializationOptions(value: unknown): value is InitializationOptions {
   if (typeof value !== 'object' || value === null) return false;
-  const { pages, commands, commandLinks, files } = value as Record<string, unknown>;
+  const { pages, commands, commandLinks, previewsConflicts, files } = value as Record<string, unknown>;
   return (
     (pages === undefined || typeof pages === 'string') &&
     (commands === undefined || (Array.isArray(commands) && commands.every((command) => typeof command === 'string'))) &&
     (commandLinks === undefined || typeof commandLinks === 'boolean') &&
+    (previewsConflicts === undefined || typeof previewsConflicts === 'boolean') &&
     (files === undefined || typeof files === 'boolean')
   );
 }
