@@ -53,27 +53,16 @@ outputs:
 runs:
   using: composite
   steps:
-    - name: Find Node
+    - name: Find or download Node.js
       id: node
       shell: bash
-      run: |
-        for node in node "$RUNNER_TOOL_CACHE"/node/*/*/bin/node; do
-          if "$node" "$GITHUB_ACTION_PATH/scripts/action/bootstrap.mjs" node 2>/dev/null; then break; fi
-        done
-
-    # The last resort, because it changes the PATH of later steps.
-    - name: Install Node
-      if: steps.node.outputs.path == ''
-      uses: actions/setup-node@v6
-      with:
-        node-version: 22
-        package-manager-cache: false
+      run: bash "$GITHUB_ACTION_PATH/scripts/action/find-node.sh"
 
     - name: Identify the build
       id: build
       shell: bash
       env:
-        NETSPLIT_NODEJS: ${{ steps.node.outputs.path || 'node' }}
+        NETSPLIT_NODEJS: ${{ steps.node.outputs.path }}
       run: exec "$NETSPLIT_NODEJS" "$GITHUB_ACTION_PATH/scripts/action/bootstrap.mjs" identify
 
     - name: Restore the build

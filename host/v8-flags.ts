@@ -6,18 +6,21 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const nodeMajorVersion = Number.parseInt(process.versions.node, 10);
 
+function setFlag(flag: string): void {
+  if (nodeMajorVersion <= 26) setFlagsFromString(flag);
+}
+
 export function tuneForCommands(): void {
-  if (nodeMajorVersion > 24) return;
   // Optimise WebAssembly only in long runs: the grammar's largest functions take longer to optimise than a whole small run, and the process
   // would wait for that at exit. Each call deducts at most the called function's size from this budget.
-  setFlagsFromString('--wasm-tiering-budget=500000000');
+  setFlag('--wasm-tiering-budget=500000000');
   // Limit heap growth: by default V8 lets the heap grow to four times the size of the live objects.
-  setFlagsFromString('--heap-growing-percent=20');
+  setFlag('--heap-growing-percent=20');
 }
 
 /** V8 frees the bytecode of functions that ran only at the start. The bytecode cache, which is written at the exit, needs them most. */
 export function keepBytecode(): void {
-  if (nodeMajorVersion <= 24) setFlagsFromString('--no-flush-bytecode');
+  setFlag('--no-flush-bytecode');
 }
 
 /**
@@ -25,20 +28,18 @@ export function keepBytecode(): void {
  * than the check itself.
  */
 export function tuneForCheck(): void {
-  if (nodeMajorVersion > 24) return;
   tuneForCommands();
-  setFlagsFromString('--no-turbo-inlining');
+  setFlag('--no-turbo-inlining');
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
-  setFlagsFromString('--heap-growing-percent=300');
-  setFlagsFromString(nodeMajorVersion < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
+  setFlag('--heap-growing-percent=300');
+  setFlag('--invocation-count-for-turbofan=30000');
 }
 
 /** The language server runs the same code as `check`, but for hours, so it keeps its heap small. */
 export function tuneForServer(): void {
-  if (nodeMajorVersion > 24) return;
   tuneForCheck();
   limitYoungGeneration();
-  setFlagsFromString('--heap-growing-percent=20');
+  setFlag('--heap-growing-percent=20');
 }
 
 /** A semi-space doubles in size, so it stops growing at 8 MB. */
@@ -46,13 +47,13 @@ const fullSemiSpaceBytes = 6_000_000;
 let semiSpaceGrowth = 2;
 
 /**
- * Keeps the young generation small: Node 24 lets it take 128 MB. Its maximum is fixed before a script starts, and editors start the server
+ * Keeps the young generation small: from Node 23 on, it can take up to 128 MB. Its maximum is fixed before a script starts, and editors start the server
  * in many ways, so this switches its growth off and on. Call it often, because V8 shrinks the space when the process is idle.
  */
 export function limitYoungGeneration(): void {
-  if (nodeMajorVersion < 23 || nodeMajorVersion > 24) return;
+  if (nodeMajorVersion < 23) return;
   const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
   const growth = space && space.space_used_size + space.space_available_size > fullSemiSpaceBytes ? 1 : 2;
-  if (growth !== semiSpaceGrowth) setFlagsFromString(`--semi-space-growth-factor=${growth}`);
+  if (growth !== semiSpaceGrowth) setFlag(`--semi-space-growth-factor=${growth}`);
   semiSpaceGrowth = growth;
 }

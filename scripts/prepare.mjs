@@ -9,15 +9,12 @@ const root = realpathSync(path.resolve(path.dirname(fileURLToPath(import.meta.ur
 const { env } = process;
 const isGitClone = /[\\/]_cacache[\\/]tmp[\\/]git-clone[^\\/]*$/.test(root);
 
-// npm 10 runs `prepare` for `npm pack --ignore-scripts` too.
-if (env.npm_config_ignore_scripts !== 'true') {
-  if (!existsSync(path.join(root, 'node_modules/esbuild'))) installDependencies();
-  // In its clone of a git dependency npm runs `prepare` twice: in a nested `npm install`, which has this variable set, and then to pack the clone.
-  const isNested = env._PACOTE_NO_PREPARE_ !== undefined;
-  if (!(isGitClone && isNested))
-    execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', '--quiet'], { cwd: root, stdio: 'inherit' });
-  if (isGitClone && !isNested) unlinkFromGlobalFolder();
-}
+if (!existsSync(path.join(root, 'node_modules/esbuild'))) installDependencies();
+// In its clone of a git dependency npm runs `prepare` twice: in a nested `npm install`, which has this variable set, and then to pack the clone.
+const isNested = env._PACOTE_NO_PREPARE_ !== undefined;
+if (!(isGitClone && isNested))
+  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', '--quiet'], { cwd: root, stdio: 'inherit' });
+if (isGitClone && !isNested) unlinkFromGlobalFolder();
 
 /**
  * A global install does not install the development dependencies that the build needs.

@@ -1,5 +1,5 @@
 // node scripts/run.mjs FILE [ARGUMENT…]: bundles and runs a TypeScript file. The scripts in package.json use it.
-// Written in JavaScript because Node 20 cannot run TypeScript. Scripts import product code, so they need its bundler plugins.
+// Node cannot run them as they are: they import product code, which needs the bundler's plugins.
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

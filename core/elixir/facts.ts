@@ -295,7 +295,7 @@ const callsByCalleeStart = onceFor((file: FileFacts) => groupBy([...file.calls.v
 /** The calls whose name begins at an offset. */
 export const callsAt = (file: FileFacts, start: number): readonly Call[] => callsByCalleeStart(file).get(start) ?? [];
 
-/** A replacement for `items.flatMap(find)` on long lists and hot paths. The built-in is several times slower in Node 20. */
+/** A replacement for `items.flatMap(find)` on long lists and hot paths. The built-in takes 1.5 times as long. */
 export function collect<Item, Found>(items: readonly Item[], find: (item: Item) => Found | readonly Found[]): Found[] {
   const all: Found[] = [];
   for (let at = 0; at < items.length; at++) {

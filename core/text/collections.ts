@@ -1,10 +1,8 @@
 /** Helpers for lists and maps. */
 
-/** Groups items by key, preserving their order. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) addToGroup(groups, keyOf(item), item);
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<Key, [Item, ...Item[]]>;
 }
 
 export function addToGroup<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item): void {

@@ -1,4 +1,4 @@
-// The steps of action.yml that run before Netsplit is built. It is JavaScript because nothing can compile TypeScript yet; tsc checks it.
+// The steps of action.yml that run before Netsplit is built. It is JavaScript because an old Node may start it; tsc checks it.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,9 +24,8 @@ try {
 
 /** Sets the step output `path` to the running Node. Throws if it cannot build Netsplit. */
 function outputNodePath() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 10) || !searchPath.some((folder) => existsSync(path.join(folder, 'npm'))))
-    throw new Error('Netsplit needs Node 20.10 or later, with npm.');
+  if (Number.parseInt(process.versions.node, 10) < 26 || !searchPath.some((folder) => existsSync(path.join(folder, 'npm'))))
+    throw new Error('Netsplit needs Node.js 26 or later, with npm.');
   setOutputs({ path: process.execPath });
 }
 
@@ -35,7 +34,6 @@ function outputNodePath() {
  * moves.
  */
 function identify() {
-  if (process.platform === 'win32') throw new Error('The action needs Linux or macOS. Use `runs-on: ubuntu-latest`.');
   const hash = createHash('sha256').update(`${process.version} ${process.platform} ${process.arch}`);
   for (const file of sourcesIn('.')) hash.update(`\0${file}\0`).update(readFileSync(path.join(root, file)));
   const key = `netsplit-build-${hash.digest('hex').slice(0, 24)}`;

@@ -74,7 +74,7 @@ function rewordPages(folder: string): void {
 
 /** Returns package.json without the fields that only development and npm need, and with every rule in `netsplit.rules`. */
 function manifest(): object {
-  const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const { devDependencies, allowScripts, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   const schema = JSON.parse(readFileSync(path.join(root, 'client/netsplit.schema.json'), 'utf8'));
   const { properties } = schema.definitions.rules;
   Object.assign(rest.contributes.configuration[0].properties['netsplit.rules'], { additionalProperties: false, properties });

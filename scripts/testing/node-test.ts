@@ -69,7 +69,5 @@ export async function nodeTest(
  * Delays V8's optimising compilers even more than host/v8-flags.ts does: most test code finishes before optimisation pays off.
  */
 export function v8Flags(more: readonly string[] = ['--no-turbo-inlining']): readonly string[] {
-  const node = Number.parseInt(process.versions.node, 10);
-  const optimiseLate = node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000';
-  return node <= 24 ? ['--wasm-tiering-budget=2000000000', optimiseLate, ...more] : [];
+  return ['--wasm-tiering-budget=2000000000', '--invocation-count-for-turbofan=30000', ...more];
 }

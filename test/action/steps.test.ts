@@ -132,8 +132,8 @@ test('the action uses persisted credentials, and falls back to the tool cache if
   git(checkout.workspace, 'config', `http.${checkout.server}/.extraheader`, `AUTHORIZATION: ${authorization}`);
   const tools = writeProject({ 'broken/node': '#!/bin/sh\nexit 1\n' });
   chmodSync(path.join(tools, 'broken/node'), 0o755);
-  mkdirSync(path.join(tools, 'node/22.0.0/x64'), { recursive: true });
-  symlinkSync(path.dirname(process.execPath), path.join(tools, 'node/22.0.0/x64/bin'));
+  mkdirSync(path.join(tools, 'node/26.0.0/x64'), { recursive: true });
+  symlinkSync(path.dirname(process.execPath), path.join(tools, 'node/26.0.0/x64/bin'));
   const env = { RUNNER_TOOL_CACHE: tools, PATH: `${tools}/broken:${process.env.PATH}` };
   assert.deepEqual(annotatedFiles(await run(merge, { ...checkout, event: pullRequest(), env })), ['new']);
 });

@@ -25,7 +25,7 @@ export function measureCommand(command: readonly string[], scratch: string): Cos
   const report = path.join(scratch, 'time');
   const { error, status, stderr } = spawnSync('time', ['-q', '-o', report, '-f', '%e %U %S %M', ...command], {
     stdio: ['ignore', 'ignore', 'pipe'],
-    // Reading extra certificates doubles the time that Node 20 takes to start, which would flatter every ratio to it.
+    // Reading extra certificates can slow Node's start, which would flatter every ratio to it.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, XDG_CACHE_HOME: path.join(scratch, 'cache') },
   });
   if (error || (status !== 0 && status !== 1)) throw error ?? new Error(`${command.join(' ')} failed: ${stderr}`);

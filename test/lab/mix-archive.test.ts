@@ -101,14 +101,14 @@ for (const { name, skip, env } of toolchains)
   });
 
 test('mix netsplit explains what to install if Node is missing or too old', () => {
-  const bin = writeProject({ 'old/node': '#!/bin/sh\necho v20.9.0' });
+  const bin = writeProject({ 'old/node': '#!/bin/sh\necho v24.21.0' });
   chmodSync(path.join(bin, 'old/node'), 0o755);
   assertSucceeds('ln -s $(type -P mix elixir erl dirname basename readlink sed) .', bin, oldest.env);
   for (const [PATH, reason] of [
     [bin, 'there is no `node` on the PATH'],
-    [`${bin}:${bin}/old`, `${bin}/old/node is 20.9.0`],
+    [`${bin}:${bin}/old`, `${bin}/old/node is 24.21.0`],
   ]) {
-    const stderr = `netsplit: install Node.js 20.10 or later (https://nodejs.org): ${reason}.\n`;
+    const stderr = `netsplit: install Node.js 26 or later (https://nodejs.org): ${reason}.\n`;
     assert.deepEqual(shell(`PATH=${PATH} mix netsplit check`, root, oldest.env), { status: 2, stdout: '', stderr });
   }
 });

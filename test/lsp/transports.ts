@@ -48,7 +48,7 @@ export interface Transport {
 const bundle = path.resolve('dist/server.js');
 
 /** Passes on the V8 flags that scripts/test.ts sets for short-lived processes. */
-const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
+const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|invocation-)/.test(flag));
 
 /** Keeps the server's results out of the user's cache. */
 const envWith = (cache = path.resolve('out/test/cache')): NodeJS.ProcessEnv => ({ ...process.env, XDG_CACHE_HOME: cache });
@@ -75,11 +75,11 @@ function processServer({ child, ended }: ReturnType<typeof killAfterTest>, reade
   return { reader, writer, pid: child.pid, ended, errors: () => stderr };
 }
 
-export const stdioWith = (args: readonly string[]): Transport => ({
+export const stdioWith = (args: readonly string[], node = process.execPath): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
-    const server = killAfterTest(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe', env: envWith() }));
+    const server = killAfterTest(t, spawn(node, [...args, '--stdio'], { stdio: 'pipe', env: envWith() }));
     return processServer(server, new StreamMessageReader(server.child.stdout), new StreamMessageWriter(server.child.stdin));
   },
 });

@@ -6,7 +6,7 @@ export interface Ended {
   readonly kind: 'ended';
   /** The names of the enclosing suites, then its own. */
   readonly names: readonly string[];
-  /** Absent for a suite that only sums up its tests, and for a test that a name pattern excludes. */
+  /** Absent for a suite that only sums up its tests. */
   readonly verdict: 'passed' | 'failed' | 'skipped' | undefined;
   readonly error: string;
   readonly ms: number;
@@ -39,8 +39,6 @@ function line(reported: Reported): string {
 }
 
 function verdictOf({ type, data }: Ending): Ended['verdict'] {
-  // Only Node 20 reports these tests.
-  if (data.skip === 'test name does not match pattern') return undefined;
   if (type === 'test:fail' && !data.todo) {
     const { error } = data.details;
     return 'failureType' in error && error.failureType === 'subtestsFailed' ? undefined : 'failed';

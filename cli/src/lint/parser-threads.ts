@@ -10,6 +10,7 @@ import type { PackedTree } from '../../../core/elixir/read';
 import { getOrCreate } from '../../../core/text/collections';
 import { useExpansionJson } from '../../../host/cache/changes';
 import { decode } from '../../../host/cache/encoding';
+import { addressLimit } from '../process/memory-limit';
 import {
   type Batch,
   type File,
@@ -44,10 +45,10 @@ const workerTimeoutMs = 2_000;
 
 /**
  * `jobs` includes the main thread. The default is at most one worker: each costs memory, and the main thread's rules take longer than the
- * parsing anyway.
+ * parsing anyway. Under `ulimit -v` there is none, because V8 aborts the process if a thread finds no address space.
  */
 export function createParserThreads(program: string, jobs: number | undefined): ParserThreads {
-  const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
+  const most = addressLimit() === undefined ? (jobs ?? Math.min(availableParallelism(), 2)) - 1 : 0;
   const announced = new Map<string, Omit<Batch, 'port'> & { readonly index: number }>();
   const trees = new Map<string, PackedTree>();
   const summaries = new Map<string, WorkerSummary>();

@@ -5,7 +5,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
-import zlib from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { userCacheFolder } from '../../../host/user-folder';
 
@@ -65,11 +65,7 @@ function readEntry(file: string): Buffer | undefined {
   return bytes.toString('latin1', 0, checksumLength) === checksumOf(bytecode) ? bytecode : undefined;
 }
 
-/** Uses CRC-32, which is faster, or SHA-1 before Node 20.15, which lacks CRC-32. */
-function checksumOf(bytes: Buffer): string {
-  const digest = zlib.crc32 ? zlib.crc32(bytes).toString(16) : createHash('sha1').update(bytes).digest('hex');
-  return digest.padStart(checksumLength, '0').slice(0, checksumLength);
-}
+const checksumOf = (bytes: Buffer): string => crc32(bytes).toString(16).padStart(checksumLength, '0');
 
 /** Keeps the newest `maxEntries` files. Temporary files of killed processes count too, so they are eventually removed. */
 function removeOldEntries(folder: string): void {

@@ -3,14 +3,12 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { keepBytecode, tuneForCheck, tuneForCommands } from '../../../host/v8-flags';
 import { loadBundle } from './bytecode';
-import { restartUnderLimit } from './memory-limit';
 import { useRelayedInput } from './relayed-input';
 
 const analysingCommands = ['check', 'review', 'doctor', 'decide'];
 
 /** Returns a function that runs the command, or undefined if it runs already. Throws if the installed files are missing or damaged. */
 export function loadCommand(args: readonly string[]): (() => void) | undefined {
-  if (restartUnderLimit()) return undefined;
   useRelayedInput();
   // The language server would hold the other commands' code in memory for hours. `commands.js` validates any other arguments.
   if (/^lsp --(?:stdio|node-ipc|socket[= ]\d+)(?: --clientProcessId[= ]\d+)?$/.test(args.join(' ')))

@@ -9,9 +9,6 @@ const relayEnvVar = 'NETSPLIT_RELAYED_INPUT';
 const [replyDescriptor, requestDescriptor] = [3, 4];
 const headerSize = 4;
 
-/** Returns the relay's file descriptors, which a restarted process must inherit after the standard streams. */
-export const relayDescriptors = (): readonly number[] => (process.env[relayEnvVar] ? [replyDescriptor, requestDescriptor] : []);
-
 /** Replaces `process.stdin` with the relay, if the Mix task has set one up. */
 export function useRelayedInput(): void {
   if (!process.env[relayEnvVar]) return;

@@ -1,15 +1,23 @@
 /** Terminal text helpers: colour detection, and escaping of control characters. */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 
-/** The functions of picocolors, which do nothing where there is no colour. */
-export type Colours = ReturnType<typeof pc.createColors>;
+const styles = ['blue', 'bold', 'cyan', 'dim', 'green', 'red', 'yellow'] as const;
+type Style = (typeof styles)[number];
+
+/** A function for each style. They do nothing where there is no colour. */
+export type Colours = Readonly<Record<Style, (text: string) => string>>;
+
+const paintingWith = (paint: (style: Style, text: string) => string): Colours =>
+  Object.fromEntries(styles.map((style) => [style, (text: string) => paint(style, text)])) as Colours;
+
+const allColours = paintingWith((style, text) => styleText(style, text, { validateStream: false }));
+
+export const noColours: Colours = paintingWith((_, text) => text);
 
 /** `NO_COLOR` turns colours off, and otherwise `FORCE_COLOR` decides. Without either, they are on for a terminal that is not dumb. */
 export function coloursFor(stream: { readonly isTTY?: boolean }, env: Readonly<Record<string, string | undefined>>): Colours {
-  return pc.createColors(wantsColour(stream, env));
+  return wantsColour(stream, env) ? allColours : noColours;
 }
-
-export const noColours: Colours = pc.createColors(false);
 
 function wantsColour(stream: { readonly isTTY?: boolean }, env: Readonly<Record<string, string | undefined>>): boolean {
   if (env.NO_COLOR) return false;

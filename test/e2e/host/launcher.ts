@@ -72,7 +72,7 @@ function fromUri(file: string): string {
 
 /** Runs the tests in the page and returns what VS Code would exit with. */
 async function exitCode(page: Page, server: Server, what: OpenTarget): Promise<number> {
-  const { promise, resolve, reject } = withResolvers<number>();
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
   const timer = setTimeout(() => reject(new Error(`The tests did not end within ${testTimeoutMs} ms.`)), testTimeoutMs);
   page.on('crash', () => reject(new Error('The page of the workbench crashed.')));
   await page.exposeFunction('codeAutomationExit', (code: unknown) => resolve(typeof code === 'number' ? code : didNotRun));
@@ -91,22 +91,6 @@ function isWorkbenchLog(text: string): boolean {
   return /^(?:Resolv(?:ing|ed) connection token|Creating a socket|Ignoring fetching additional|Updating additional builtin|\[AgentHost|\[reconnection|\[Service Worker|\[AccountPolicyGate)/.test(
     text,
   );
-}
-
-interface Resolvers<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-  readonly reject: (reason: Error) => void;
-}
-
-function withResolvers<T>(): Resolvers<T> {
-  let resolve: Resolvers<T>['resolve'] = () => {};
-  let reject: Resolvers<T>['reject'] = () => {};
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
 }
 
 async function end(code: number): Promise<never> {

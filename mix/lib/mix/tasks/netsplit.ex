@@ -11,7 +11,7 @@ defmodule Mix.Tasks.Netsplit do
   `mix netsplit --help` lists every command, and `mix netsplit COMMAND --help` its flags.
   Where a message says `netsplit`, type `mix netsplit`.
 
-  It needs Node.js 20.10 or later on the `PATH`.
+  It needs Node.js 26 or later on the `PATH`.
 
   ## Exit status
 
@@ -48,7 +48,7 @@ defmodule Mix.Tasks.Netsplit do
     with node when is_binary(node) <- System.find_executable("node"),
          {output, 0} <- System.cmd("node", ["--version"]),
          {:ok, version} <- output |> String.trim() |> String.trim_leading("v") |> Version.parse() do
-      if Version.compare(version, "20.10.0") == :lt,
+      if version.major < 26,
         do: nodejs_required_error("#{node} is #{version}"),
         else: {:ok, node}
     else
@@ -58,6 +58,6 @@ defmodule Mix.Tasks.Netsplit do
   end
 
   defp nodejs_required_error(reason) do
-    {:error, "install Node.js 20.10 or later (https://nodejs.org): #{reason}."}
+    {:error, "install Node.js 26 or later (https://nodejs.org): #{reason}."}
   end
 end
