@@ -1,4 +1,4 @@
-/** Parses a log line's time. Zones are ignored. Without ISO dates, two times are assumed to be under 12 hours apart. */
+/** Parses a log line's time, as UTC unless it has an offset. Without ISO dates, two times are assumed to be under 12 hours apart. */
 
 const secondsPerDay = 86_400;
 
@@ -7,13 +7,24 @@ const clockTime = /(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d{1,9})
 
 const dateBeforeTime = /^(2\d{3})-(\d\d)-(\d\d)[T ]$/;
 
-/** Returns the line's time in seconds since 1970 if it has an ISO date, or else since midnight. */
+/** Matches `+02:00`, `-0530`, `+02`, ` +0200` and ` GMT+2`, but not the end of a range (`-12:30:05`) or a duration (` +10ms`). */
+const offsetAfterTime = /^(?: ?(?:UTC|GMT)(?=[+-])| (?=[+-]\d\d:?\d\d)|(?=[+-]\d\d))([+-])(0\d|1[0-4]|\d)(?::?(00|30|45))?(?!\w|[:.]\d)/;
+
+function offsetSecondsAt(rest: string): number {
+  const [, sign, hours = 0, minutes = 0] = offsetAfterTime.exec(rest) ?? [];
+  return (sign === '-' ? -1 : 1) * (Number(hours) * 3600 + Number(minutes) * 60);
+}
+
+/** Returns the line's time in seconds since 1970 if it has an ISO date, or else since midnight in UTC. */
 export function timeOf(line: string): number | undefined {
   const match = clockTime.exec(line.slice(0, 400));
   if (!match) return undefined;
   const date = dateBeforeTime.exec(line.slice(Math.max(0, match.index - 11), match.index));
-  const midnight = date ? Date.UTC(Number(date[1]), Number(date[2]) - 1, Number(date[3])) / 1000 : 0;
-  return midnight + Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`);
+  const end = match.index + match[0].length;
+  const local = Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`);
+  const seconds = local - offsetSecondsAt(line.slice(end, end + 16));
+  if (date) return Date.UTC(Number(date[1]), Number(date[2]) - 1, Number(date[3])) / 1000 + seconds;
+  return seconds - Math.floor(seconds / secondsPerDay) * secondsPerDay;
 }
 
 /**
