@@ -104,7 +104,11 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
       'As configured, the nodes can have different views of the cluster.',
       causes.filter(isAboutMembership).flatMap(actionsForFinding),
     ),
-    ...withVerdict('bad', 'Several replicas use SQLite, so each can have its own data.', actionsForSqlite(facts)),
+    ...withVerdict(
+      'bad',
+      `${hasSeveralReplicas(facts.cluster) ? 'Several replicas' : 'The nodes'} use SQLite, so each can have its own data.`,
+      actionsForSqlite(facts),
+    ),
     ...withVerdict('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
     ...withVerdict('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
     ...untold.flatMap(prioritiesForPerNodePart),
@@ -191,9 +195,12 @@ function actionsForMembersSetOnce(part: ReviewedPart): readonly Action[] {
 }
 
 function actionsForSqlite({ cluster, perNode }: ReviewFacts): readonly Action[] {
-  return (hasSeveralReplicas(cluster) ? perNode.sqlite : []).map(({ name, at }) => ({
-    title: 'Give the replicas one database',
-    why: `${name} uses SQLite, whose database is a file on one machine, and the deployment asks for several replicas.`,
+  const hasReplicas = hasSeveralReplicas(cluster);
+  if (!hasReplicas && mayRunAlone(cluster)) return [];
+  const evidence = hasReplicas ? 'the deployment asks for several replicas' : 'the application runs as a cluster';
+  return perNode.sqlite.map(({ name, at }) => ({
+    title: `Give the ${hasReplicas ? 'replicas' : 'nodes'} one database`,
+    why: `${name} uses SQLite, whose database is a file on one machine, and ${evidence}.`,
     fix: 'Unless the file is replicated, or is meant to differ between nodes, use a database server or run one replica.',
     at,
   }));

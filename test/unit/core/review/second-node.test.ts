@@ -169,7 +169,16 @@ test('as a warning, state on one node is a split brain and comes first, also if 
   }
 });
 
-test('SQLite is an action only with several replicas, and only if production starts the Repo', () => {
+test('SQLite is an action in a cluster, also without a number of replicas', () => {
+  const { verdict, actions } = review({ ...application('', 'App.Repo'), ...repo('SQLite3') }, [], true);
+  assert.match(verdict.text, /^The nodes use SQLite/);
+  assert.deepEqual(
+    actions.map(({ title }) => title),
+    ['Give the nodes one database'],
+  );
+});
+
+test('without a cluster, SQLite is an action only with several replicas, and only if production starts the Repo', () => {
   const titlesOf = (children: string, adapter: string, count: number) =>
     review({ ...application('', children), ...repo(adapter), ...replicas(count) }).actions.map(({ title }) => title);
   assert.deepEqual(titlesOf('App.Repo', 'SQLite3', 2), ['Give the replicas one database']);
