@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { cleanSource, directory, elapsedSource, netsplit, read, write } from './netsplit';
@@ -136,6 +136,29 @@ test('--write-baseline keeps the entries of files that the run did not check, un
   assert.deepEqual(await pathsAfter('a'), ['b/lib/b.ex', 'c/lib/c.ex']);
   rmSync(path.join(cwd, 'b'), { recursive: true });
   assert.deepEqual(await pathsAfter('a'), ['c/lib/c.ex']);
+});
+
+test('--write-baseline keeps the entries of files that it could not lint in full, and drops those of fixed ones', async (t) => {
+  const kept = ['broken.ex', 'excluded.ex', 'latin.ex'];
+  const cwd = directory(t, Object.fromEntries([...kept, 'fixed.ex'].map((file) => [file, elapsedSource])));
+  await netsplit(['check', '--write-baseline', name], { cwd });
+  write(cwd, { 'broken.ex': 'defmodule A do\n  Time.diff((', 'fixed.ex': cleanSource, '.netsplit.json': '{ "exclude": ["excluded.ex"] }' });
+  writeFileSync(path.join(cwd, 'latin.ex'), `${elapsedSource}# caf\xe9\n`, 'latin1');
+  assert.doesNotMatch((await netsplit(['check', '--baseline', name, 'latin.ex', 'broken.ex'], { cwd })).stderr, /no longer found/);
+  assert.match((await netsplit(['check', '--write-baseline', name], { cwd })).stderr, /Kept 3 findings/);
+  assert.deepEqual(
+    JSON.parse(read(cwd, name)).findings.map((entry: { path: string }) => entry.path),
+    kept,
+  );
+});
+
+test('--write-baseline refuses a baseline that it cannot read', async (t) => {
+  for (const text of ['<<<<<<< HEAD\n{ "version": 1, "findings": [] }\n', '{ "version": 1,', '{ "version": 2, "findings": [] }']) {
+    const cwd = directory(t, { 'a.ex': elapsedSource, [name]: text });
+    const { status, stderr } = await netsplit(['check', '--write-baseline', name], { cwd });
+    assert.deepEqual([status, read(cwd, name)], [2, text]);
+    assert.match(stderr, /Repair or delete it/);
+  }
 });
 
 test('each file has the baseline of its nearest configuration', async (t) => {

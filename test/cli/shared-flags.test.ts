@@ -3,7 +3,7 @@
  * at a usage error.
  */
 import assert from 'node:assert/strict';
-import { cpSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
@@ -11,7 +11,7 @@ import { formatNames } from '../../cli/src/format/formats';
 import { commandOfRule } from '../../cli/src/options/rule-commands';
 import { mergedRules } from '../../core/lint/rule-ids';
 import { rules } from '../../core/rules/index';
-import { directory, elapsedSource, fixtures, git, inProcess, read, write } from './netsplit';
+import { directory, elapsedSource, fixtures, inProcess, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
 const names = ['check', 'doctor', 'race', 'drill'] as const;
@@ -83,45 +83,54 @@ test('all commands reject the same usage errors with the same message and status
   }
 });
 
-test('an output flag replaces a tracked file only if it is its own earlier output', async (t) => {
+test('an output flag replaces only an empty file, or its own kind of output', async (t) => {
   const cwd = repository(t);
   const outputs = [
-    ['check', '--project app --write-baseline', 'known.json'],
-    ['drill', '--project app --render app/history-1.json --html', 'drill.html'],
-    ['drill', '--project app app/none.drill.exs --history', 'drill.json'],
+    ['check', '--project app --write-baseline ', 'known.json'],
+    ['check', 'clean --output-file json:', 'report.json'],
+    ['drill', '--project app --render app/history-1.json --html ', 'drill.html'],
+    ['drill', '--project app app/none.drill.exs --history ', 'drill.json'],
   ] as const;
-  const own = { 'README.md': '# Netsplit findings', 'app/priv/index.html': '<!DOCTYPE html>', 'app/priv/rates.json': '{}' };
-  write(cwd, { ...own, 'drill.json': read(cwd, 'app/history-1.json') });
-  for (const [name, args, file] of outputs) await run(name, `${args} ${file}`, cwd);
-  rmSync(path.join(cwd, '.git'), { recursive: true });
-  git(cwd, 'init', '-q');
-  git(cwd, 'add', '.');
-  for (const [name, args, file] of outputs) {
-    assert.notEqual(read(cwd, file), '');
-    assert.doesNotMatch((await run(name, `${args} ${file}`, cwd)).stderr, /is source or settings/, file);
-    for (const [other, text] of Object.entries(own)) {
-      assert.match((await run(name, `${args} ${other}`, cwd)).stderr, /is source or settings/, other);
-      assert.equal(read(cwd, other), text);
+  const finding = 'warning[quorum-half]: Half of the nodes are no quorum.';
+  const others = {
+    'README.md': '## Netsplit\n\nWe run it in CI.\n',
+    'robots.txt': 'User-agent: *\n',
+    'todo.txt': `Fix this:\n\n${finding}\n\n1 warning in 3 files.\n`,
+    'notes.log': `lib/a.ex:1:1: ${finding.replace(':', '')}\nAsk about that one.\n`,
+    'index.html': `<!DOCTYPE html><meta http-equiv="Content-Security-Policy" content="default-src 'none';"><title>Shop</title>`,
+    'rates.json': '{ "findings": [], "summary": "none" }',
+    'shop.db': 'SQLite format 3\0',
+  };
+  write(cwd, { ...others, 'clean/a.ex': '', 'drill.json': read(cwd, 'app/history-1.json') });
+  for (const [name, args, file] of outputs) await run(name, args + file, cwd);
+  const refusal = /does not replace|was not replaced|is a report, not a baseline/;
+  for (const [name, args, own] of outputs) {
+    write(cwd, { 'empty.out': '' });
+    for (const file of [own, 'empty.out']) assert.doesNotMatch((await run(name, args + file, cwd)).stderr, refusal, file);
+    for (const file of [...Object.keys(others), ...outputs.map((each) => each[2])].filter((each) => each !== own)) {
+      const before = read(cwd, file);
+      assert.match((await run(name, args + file, cwd)).stderr, refusal, args + file);
+      assert.equal(read(cwd, file), before);
     }
   }
 });
 
-test('--output-file replaces a tracked report of each format, but no other tracked file', async (t) => {
+test('--output-file replaces the report of each command and format, with and without findings', async (t) => {
   const cwd = repository(t);
-  const own = { 'README.md': '# Shop\n\n## Netsplit\n', 'renovate.json': '{}', 'known.json': '{ "version": 1, "findings": {} }' };
-  write(cwd, { ...own, 'clean/a.ex': '' });
-  const plain: readonly string[] = ['pretty', 'concise', 'github'];
-  const reportsOf = (folder: string) =>
-    `${folder} ${formatNames.map((name) => `--output-file ${name}:${folder}-${name}.${plain.includes(name) ? 'txt' : 'report'}`).join(' ')}`;
-  const checkBoth = async () => [(await run('check', reportsOf('app'), cwd)).status, (await run('check', reportsOf('clean'), cwd)).status];
-  assert.deepEqual(await checkBoth(), [1, 0]);
-  rmSync(path.join(cwd, '.git'), { recursive: true });
-  git(cwd, 'init', '-q');
-  git(cwd, 'add', '.');
-  assert.deepEqual(await checkBoth(), [1, 0]);
-  for (const [file, text] of Object.entries(own)) {
-    assert.match((await run('check', `app --output-file json:${file}`, cwd)).stderr, /is source or settings/, file);
-    assert.equal(read(cwd, file), text);
+  write(cwd, { 'clean/a.ex': '', 'broken/a.ex': 'defmodule A do', 'quiet.log': 'started\n' });
+  const files = formatNames.map((name) => `--output-file ${name}:${name}.out`).join(' ');
+  const history = '--project app --render app/history-1.json';
+  const runs = [
+    ...['app', 'clean', 'broken'].map((args) => ['check', args] as const),
+    ...['--project app app.log', '--no-project quiet.log', 'app'].map((args) => ['doctor', args] as const),
+    ...[history, `${history} --verbose`, `${history} --write-baseline known.json`].map((args) => ['drill', args] as const),
+    ['check', 'app'] as const,
+  ];
+  for (const [name, args] of runs) {
+    assert.doesNotMatch((await run(name, `${args} ${files}`, cwd)).stderr, /does not replace/, `before ${name} ${args}`);
+    // Earlier releases wrote no such line, so their reports must be recognised without it.
+    for (const format of ['pretty', 'markdown']) assert.doesNotMatch(read(cwd, `${format}.out`), /Written by Netsplit/, `${name} ${args}`);
+    for (const format of formatNames) write(cwd, { [`${format}.out`]: read(cwd, `${format}.out`).replaceAll('\n', '\r\n') });
   }
 });
 
@@ -186,7 +195,7 @@ test('commands can share a baseline: each rewrites only its own entries, and doe
   }
   write(cwd, { 'known.json': '{' });
   assert.match((await run('race', '--project app', cwd)).stderr, /^the baseline `known\.json` of `\.netsplit\.json` is not valid/);
-  assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /^1 finding written to `known\.json`\.\n/);
+  assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /is not valid.+Repair or delete it/);
 });
 
 test('an unknown rule in the configuration or in --rule gets one warning, and the run goes on', async (t) => {

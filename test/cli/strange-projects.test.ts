@@ -65,14 +65,14 @@ test('nothing is written through a link that leads out of the project', { skip: 
 });
 
 test('a failed write leaves the existing report or baseline intact', { skip: isWindows }, (t) => {
-  const cwd = directory(t, { 'a.ex': elapsedSource, 'old.json': 'old' });
+  const cwd = directory(t, { 'a.ex': elapsedSource, 'old.json': '\n' });
   for (const args of ['--write-baseline old.json', '--output-file sarif:old.json']) {
     // A file size limit of 0 simulates a full disk.
     const command = `ulimit -f 0; exec "${process.execPath}" "${bundle}" check ${args}`;
     const { status, stderr } = spawnSync('sh', ['-c', command], { cwd, encoding: 'utf8' });
     assert.equal(status, 2, stderr);
     assert.match(stderr, /cannot be written to `old\.json`/);
-    assert.equal(read(cwd, 'old.json'), 'old');
+    assert.equal(read(cwd, 'old.json'), '\n');
     assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'a.ex', 'old.json']);
   }
 });

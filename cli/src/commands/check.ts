@@ -118,7 +118,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   for (const note of notes) host.note(oneLine(describeNote(note)));
 
   const findings = options.diff ? linted.before : findingsAfterFixes(linted, unwritten);
-  const compared = applyOrWriteBaseline(findings, linted.old, shownPaths, options, baselineOf, host);
+  const unchecked = new Set(notes.flatMap((note) => (note.cause === undefined ? [] : note.path)));
+  const checked = shownPaths.filter((shown) => !unchecked.has(shown));
+  const compared = applyOrWriteBaseline(findings, linted.old, checked, options, baselineOf, host);
   const report = reportOf(linted, compared, notes, start, options, host);
   const named = new Set(targets.filter((target) => target.named).map(({ shown }) => shown));
   const isAbridged = (file: string): boolean => !parsed.has('verbose') && !named.has(file);

@@ -1,13 +1,14 @@
 /** Validates output paths up front, so that a wrong one is not discovered after a long run. */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { decodeLossy } from '../../../core/text/encoding';
 import { checkWritable, resolveWriteTarget } from '../../../host/atomic-write';
-import { reasonOf } from '../../../host/disk';
+import { readRegularFile, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
+import { entriesToUpdate } from '../files/baseline-file';
+import { isHistory, isPicture, isReport } from '../files/earlier-output';
 import { relativePath } from '../files/shown-paths';
-import { gitStdout } from '../git/run-git';
 import type { ParsedArguments } from './arguments';
 
 /** The name of each flag's output in error messages. */
@@ -27,27 +28,32 @@ const projectFilePatterns: readonly RegExp[] = [
 
 const isProjectFile = (file: string): boolean => projectFilePatterns.some((pattern) => pattern.test(path.basename(file)));
 
-/** Matches what a flag has written earlier, even with a merge conflict in it. */
-const earlierOutputByFlag: Readonly<Record<string, RegExp>> = {
-  history: /"netsplit-drill-history"/,
-  html: /Content-Security-Policy"\s+content="default-src 'none';/,
-  'write-baseline': /"findings"\s*:/,
-  'output-file': /"findings":.+"summary":|^\{"rule":|"check_name":|^\[\]$|"name": "netsplit"|name="netsplit"|^## Netsplit\s/s,
+type OutputFlag = keyof typeof outputNameByFlag;
+
+const earlierOutputs = {
+  history: { kind: 'history', matches: isHistory },
+  html: { kind: 'picture', matches: isPicture },
+  'output-file': { kind: 'report', matches: isReport },
 };
 
-/** Whether git tracks the file, and it holds something that the flag did not write, as README.md does. */
-function isOtherTrackedFile(flag: string, file: string): boolean {
-  // A report in plain text has no mark to recognise it by.
-  if (flag === 'output-file' && /\.(?:txt|log)$/i.test(file)) return false;
-  const text = tryOrUndefined(() => statSync(file).isFile() && decodeLossy(readFileSync(file)).trim());
-  if (!text || earlierOutputByFlag[flag]?.test(text)) return false;
-  const listing = ['ls-files', '--', `:(literal)${path.basename(file)}`];
-  return Boolean(tryOrUndefined(() => gitStdout(path.dirname(file), `--${flag}`, listing))?.length);
+/** Throws a `Failure` unless the file is missing, is empty, or holds what the flag writes. */
+function checkReplaceable(flag: OutputFlag, file: string, place: string): void {
+  if (flag === 'write-baseline') return void entriesToUpdate(place, file);
+  if (!existsSync(place)) return;
+  const { kind, matches } = earlierOutputs[flag];
+  const bytes = readRegularFile(place, maxOutputBytes);
+  if ('kind' in bytes) throw new Failure(`\`--${flag}\` does not replace \`${file}\`, which it cannot read: ${bytes.reason}.`);
+  const text = decodeLossy(bytes).replaceAll('\r\n', '\n').trim();
+  if (text !== '' && !matches(text))
+    throw new Failure(`\`--${flag}\` does not replace \`${file}\`, which is not a ${kind} of Netsplit. Name another file, or delete it.`);
 }
 
+/** Below the length of V8's longest string. */
+const maxOutputBytes = 500 * 2 ** 20;
+
 /**
- * Throws a `Failure` if an output file is not writable, is source or settings, or if the command line also names it as an input or as
- * another output.
+ * Throws a `Failure` if an output file is not writable, is named like source or settings, holds something other than that flag's output, or
+ * if the command line also names it as an input or as another output.
  */
 export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
   if (!Object.keys(outputNameByFlag).some(parsed.has)) return;
@@ -60,8 +66,9 @@ export function checkOutputFiles(parsed: ParsedArguments, cwd: string): void {
       writeOrFail(what, file, cwd, (absolute) => checkWritable(absolute, cwd));
       const place = tryResolveTarget(path.resolve(cwd, file), cwd);
       if (named.has(place)) throw new Failure(`${named.get(place)} and \`--${flag}\` name the same file, \`${file}\`.`);
-      if (isProjectFile(file) || isProjectFile(place) || isOtherTrackedFile(flag, place))
+      if (isProjectFile(file) || isProjectFile(place))
         throw new Failure(`\`--${flag}\` takes the path to write ${what} to, and \`${file}\` is source or settings. Name another file.`);
+      checkReplaceable(flag as OutputFlag, file, place);
       named.set(place, `\`--${flag}\``);
     }
   }

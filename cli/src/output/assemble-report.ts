@@ -25,7 +25,7 @@ export function applyOrWriteBaseline(
   host: Host,
 ): BaselineComparison {
   if (options.writeBaseline !== undefined) {
-    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options);
+    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, shown, options);
     const others = kept > 0 ? ` Kept ${countWithNoun(kept, 'finding')} that this run did not cover.` : '';
     host.note(`${countWithNoun(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));

@@ -1,13 +1,11 @@
 /** Baselines: the findings that a project knows of already, in a file, so that only new ones are reported. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
 import { sharedFaultOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
-import { decodeText } from '../../../core/text/encoding';
-import { limits } from '../../../core/text/limits';
 import {
   type Baseline,
   type BaselineEntry,
@@ -15,14 +13,14 @@ import {
   entryPathOf,
   lineHashOf,
   matchBaseline,
-  parseBaseline,
   recordedPathOf,
 } from '../../../core/workspace/baseline';
 import type { Workspace } from '../../../core/workspace/workspace';
 import { writeFile } from '../../../host/atomic-write';
-import { readRegularFile, withForwardSlashes } from '../../../host/disk';
+import { disk, withForwardSlashes } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import { Failure } from '../failure';
+import { entriesToUpdate, readBaseline } from '../files/baseline-file';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
 import { outputNameByFlag, writeOrFail } from '../options/output-paths';
@@ -51,7 +49,7 @@ export function baselineOfFlags(
   cwd: string,
 ): BaselineLookup | undefined {
   if (given === undefined) return ignoresBaseline ? () => undefined : undefined;
-  const baseline = readBaseline(given, cwd);
+  const baseline = readBaseline(absolutePathOf(given, cwd));
   if ('problem' in baseline) throw brokenBaselineFailure(baseline, given);
   return () => baseline;
 }
@@ -69,40 +67,46 @@ export async function configuredBaselines(workspace: Workspace, paths: readonly 
   return (shown) => byPath.get(shown);
 }
 
-function brokenBaselineFailure({ problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
-  const advice = `\`--write-baseline ${shown}\` ${problem === 'is not valid' ? 'recreates' : 'creates'} it`;
+function brokenBaselineFailure({ file, problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
+  const advice = `${existsSync(file) ? 'Repair it, or delete it so that ' : ''}\`--write-baseline ${shown}\` creates it`;
   if (configuration === undefined) return new Failure(`the baseline \`${shown}\` ${problem}: ${reason}. ${advice}.`);
   return new Failure(
     `the baseline \`${shown}\` of \`${configuration}\` ${problem}: ${reason}. ${advice}, and \`--no-baseline\` runs without it.`,
   );
 }
 
-function readBaseline(given: string, cwd: string): Baseline | BrokenBaseline {
-  const file = absolutePathOf(given, cwd);
-  const bytes = readRegularFile(file, limits.baseline.most);
-  if ('kind' in bytes) return { file, problem: 'cannot be read', reason: bytes.reason };
-  const decoded = decodeText(bytes);
-  return 'reason' in decoded ? { file, problem: 'is not valid', reason: `it is ${decoded.reason}` } : parseBaseline(file, decoded.text);
+/** A folder that cannot be opened does not show that its files are gone. */
+function isDeleted(place: string): boolean {
+  try {
+    return !statSync(place, { throwIfNoEntry: false });
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOTDIR';
+  }
 }
 
 /**
- * Writes these findings to the baseline. They replace the entries of `command` in the `covered` paths, and in deleted files. Returns how
- * many were written, and how many other entries were kept.
+ * Writes these findings to the baseline. They replace the entries of `command` in deleted files, and in the `covered` paths if the file was
+ * read. `linted` has the display paths of the files that `check` linted in full. Returns how many findings were written, and how many other
+ * entries were kept.
  */
 export function writeBaseline(
   given: string,
   cwd: string,
   all: Findings,
+  linted: readonly string[],
   { command, covered }: Pick<ReportOptions, 'command' | 'covered'>,
 ): { readonly written: number; readonly kept: number } {
   const file = absolutePathOf(given, cwd);
   const own = entriesOf(all, file, cwd);
-  const before = readBaseline(given, cwd);
-  const existing = 'entries' in before ? [...before.entries.values()] : [];
+  const existing = entriesToUpdate(file, given);
   const found = new Set(own.map(({ fingerprint }) => fingerprint));
+  const baseline = { file, entries: new Map(existing.map((entry) => [entry.fingerprint, entry])) };
+  const lintedPaths = new Set(linted.map((shown) => recordedPathOf(baseline, absolutePathOf(shown, cwd))));
   const isReplaced = (entry: BaselineEntry) => {
     const place = path.resolve(path.dirname(file), entry.path);
-    return found.has(entry.fingerprint) || covered.some((each) => isWithin(each, place)) || !existsSync(place);
+    if (found.has(entry.fingerprint) || isDeleted(place)) return true;
+    if (!covered.some((each) => isWithin(each, place))) return false;
+    return command === 'check' ? lintedPaths.has(entry.path) : disk.read(withForwardSlashes(place)).kind === 'text';
   };
   // Grouped by command, so that the file does not depend on which one ran last.
   const findings = runKinds.flatMap((each) => {

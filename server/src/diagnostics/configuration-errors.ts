@@ -43,7 +43,7 @@ function baselineErrors({ baseline, text, errors }: ConfigurationFile): readonly
   const root = parseTree(text);
   const node = root && findNodeAtLocation(root, ['baseline']);
   if (!node) return [];
-  const advice = `To write it, run “Netsplit: Write a Baseline” in VS Code, or \`netsplit check --write-baseline ${node.value}\` in this folder.`;
+  const advice = `${baseline.problem === 'is not valid' ? 'Repair it, or delete it. ' : ''}To write it, run “Netsplit: Write a Baseline” in VS Code, or \`netsplit check --write-baseline ${node.value}\` in this folder.`;
   const message = `The baseline ${baseline.problem}: ${baseline.reason}. All findings are shown. ${advice}`;
   return [{ message, range: { start: node.offset, end: node.offset + node.length } }];
 }

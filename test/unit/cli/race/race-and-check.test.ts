@@ -146,7 +146,7 @@ test('a merged finding is shown at its most severe location, and a suppression o
   ]);
   assert.deepEqual(messagesOf(fold(all)), [`deliver. Also in 1 more place, all through ${at('adjust')}.`]);
   const known = (await findingsForFailures(commented, [failure('deliver')])).all;
-  writeBaseline('baseline.json', commented, known, { command: 'race', covered: [commented] });
+  writeBaseline('baseline.json', commented, known, [], { command: 'race', covered: [commented] });
   const compared = withoutKnownFindings(
     all,
     new Map(),
