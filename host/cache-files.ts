@@ -1,5 +1,5 @@
 /** Stores one cache file per project in the user's cache folder. A file that is corrupt, or from another build, counts as missing. */
-import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, readSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
 import { tryOrUndefined } from '../core/text/attempt';
@@ -21,6 +21,10 @@ export interface CacheFiles<Stored = StoredCache> {
 }
 
 const maxCacheFileBytes = 256 * 1024 * 1024;
+
+/** Follows the checksum. Up to 0.8.0, when files held the project's secrets, V8's header followed at once. */
+const formatByte = 1;
+const v8HeaderByte = 0xff;
 
 export interface CacheOwner {
   readonly env: Environment;
@@ -44,7 +48,7 @@ export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = ''
         const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', nameOf(key)), digestLength + maxCacheFileBytes);
         if ('kind' in bytes) return undefined;
         const content = bytes.subarray(digestLength);
-        return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content) : undefined;
+        return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content.subarray(1)) : undefined;
       });
     },
     write(key, stored) {
@@ -56,6 +60,7 @@ export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = ''
         mkdirSync(named, { recursive: true, mode: 0o700 });
         const folder = realpathSync(named);
         writeFile(path.join(folder, nameOf(key)), bytes, 'anything', folder, 0o600);
+        if (written === undefined) removeFilesWithSecrets(folder);
         written = folder;
       } catch {
         // Ignore a failed write: the next run computes the results again.
@@ -66,6 +71,21 @@ export function openCacheFiles<Stored = StoredCache>({ env, program, prefix = ''
       tryOrUndefined(() => written !== undefined && removeOldest(written, new RegExp(`^${prefix}[0-9a-f]{${digestLength}}$`), used));
     },
   };
+}
+
+/** Removes the files of releases up to 0.8.0, of every project and owner. */
+function removeFilesWithSecrets(folder: string): void {
+  const byte = Buffer.alloc(1);
+  for (const entry of readdirSync(folder, { withFileTypes: true }).filter((each) => each.isFile())) {
+    const file = path.join(folder, entry.name);
+    // A concurrent run may be removing the same files.
+    tryOrUndefined(() => {
+      const descriptor = openSync(file, 'r');
+      const length = readSync(descriptor, byte, 0, 1, digestLength);
+      closeSync(descriptor);
+      if (length === 1 && byte[0] === v8HeaderByte) rmSync(file);
+    });
+  }
 }
 
 /** Opens the cache files whose names start with `prefix`: in the user's cache folder, or in memory. */
@@ -110,6 +130,7 @@ export function openWizardStorage(store: CacheStore, key: string): MemoStorage {
 function serializeAtOffset(free: number, stored: unknown): Buffer {
   const serializer = new DefaultSerializer();
   serializer.writeRawBytes(Buffer.alloc(free));
+  serializer.writeRawBytes(Buffer.of(formatByte));
   serializer.writeHeader();
   serializer.writeValue(stored);
   return serializer.releaseBuffer();

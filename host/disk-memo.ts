@@ -2,8 +2,10 @@
  * Keeps results that are computed from the disk, with a digest of every file, listing and `stat` that was read for them. They are valid
  * while each of those reads gives the same answer, so a run that finds them parses nothing. Modification times play no part.
  */
+import path from 'node:path';
 import { getOrCreate } from '../core/text/collections';
 import { digestOf } from './cache/digest';
+import { createDataTest } from './cache/secrets';
 import { type Disk, decode, disk, readRegularFile } from './disk';
 
 const readers = { bytes: (file: string) => readRegularFile(file), list: disk.list, stat: disk.stat };
@@ -71,9 +73,15 @@ export function createDiskMemo(storage?: MemoStorage): DiskMemo {
       if (values.has(key)) return values.get(key) as Value;
       const value = await work();
       values.set(key, value);
-      storage?.write({
+      if (!storage) return value;
+      const holdsSecret = createDataTest(
+        [...answers.values()].flatMap(({ place, answer }) =>
+          Buffer.isBuffer(answer) ? [[path.basename(place), answer.toString()] as const] : [],
+        ),
+      );
+      storage.write({
         reads: [...answers.values()].map(({ kind, place }) => [kind, place, digestAt(kind, place)]),
-        values: [...values].slice(-maxValues),
+        values: [...values].filter(([, each]) => !holdsSecret(each)).slice(-maxValues),
       });
       return value;
     },

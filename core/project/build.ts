@@ -1,7 +1,7 @@
 /** Builds `ProjectFacts` from a project's Elixir sources and deployment files. */
 
 import { defineSearch, wholeTextQuestion } from '../analysis/sources/file-queries';
-import type { Recorder, Sources } from '../analysis/sources/source-file';
+import type { Sources } from '../analysis/sources/source-file';
 import { overlaySources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { onceFor } from '../elixir/facts';
@@ -30,7 +30,6 @@ export interface ProjectInput {
   readonly texts: ReadonlyMap<string, string>;
   /** The project's Elixir files. */
   readonly sources: Sources;
-  readonly recorder?: Recorder | undefined;
 }
 
 /** Builds the project's facts. A missing or malformed file leaves the affected facts unknown. */
@@ -40,13 +39,13 @@ export function buildProject(input: ProjectInput): ProjectFacts {
 }
 
 /** An edit of an Elixir file keeps this array, and so the launches that were computed from it. */
-const deploymentFilesIn = onceFor((texts: ProjectInput['texts'], recorder: Recorder | undefined): readonly TextFile[] =>
-  [...texts].sort((a, b) => compareCodeUnits(a[0], b[0])).flatMap(([path, text]) => textFileOf(path, text, recorder) ?? []),
+const deploymentFilesIn = onceFor((texts: ProjectInput['texts']): readonly TextFile[] =>
+  [...texts].sort((a, b) => compareCodeUnits(a[0], b[0])).flatMap(([path, text]) => textFileOf(path, text) ?? []),
 );
 
 function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const { sources } = input;
-  const deploymentFiles = deploymentFilesIn(input.texts, input.recorder);
+  const deploymentFiles = deploymentFilesIn(input.texts);
   const texts = deploymentFiles.filter(({ path }) => !path.startsWith('../'));
   const mixes = mixFiles(sources);
   const own = mixes.find((m) => m.directory === '')?.mix;

@@ -1,6 +1,5 @@
 /** The files of a project that are not Elixir, each read by the parser of its format. */
 
-import type { Recorder } from '../analysis/sources/source-file';
 import { withLazy } from '../incremental/reads';
 import { lockError } from './lock-syntax';
 import { type ManifestKind, manifestKindOf } from './manifests';
@@ -21,16 +20,13 @@ export interface TextFacts extends ImageFacts, Pick<FlyFacts, 'strings'> {
 }
 
 /** Returns a lazily parsed file, or undefined for Elixir and unrecognised files. */
-export function textFileOf(path: string, written: string, recorder?: Recorder): TextFile | undefined {
+export function textFileOf(path: string, written: string): TextFile | undefined {
   const kind = manifestKindOf(path);
   // A lone CR ends a line in editors, but not in every parser. Offsets stay the same.
   const text = written.replace(/\r(?!\n)/g, '\n');
   if (!kind) return undefined;
-  const parse = (): TextFacts => cachedFacts(kind, text, path);
-  return withLazy(
-    { facts: () => recorder?.remember({ path, text: written, kind: 'facts', key: '' }, parse) ?? parse() },
-    { path, text, kind },
-  );
+  // The facts are not cached on disk, since they have the values of all variables.
+  return withLazy({ facts: () => cachedFacts(kind, text, path) }, { path, text, kind });
 }
 
 const emptyFacts: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };

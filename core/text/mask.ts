@@ -4,6 +4,10 @@ import { maskValuesWith } from './mask-values';
 export const secretPlaceholder = '***';
 
 export const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
+
+/** JSON Web Tokens, and the keys of AWS, GitHub, Slack, Stripe and Fly. */
+export const keyForm = String.raw`\b(?:eyJ[\w.-]{16,4096}|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|github_pat_|xox[a-z]-|[sr]k_(?:live|test)_|f[mo][12]_)[\w-]{10,1024})`;
+
 const valuePattern = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
 /**
@@ -44,8 +48,7 @@ const secretPatterns: readonly RegExp[] = [
   /(\w:)[^\s"'@(]{1,1024}(?=@)/g,
   // A URL that was shortened before its `@`
   /(:\/\/)(?:[^\s"'@/]{1,1024}|[^\s"'@/:]{0,256}:(?!\d{1,5}\/)[^\s"'@]{1,1024})(?=\u2026)/g,
-  // JSON Web Tokens, and the keys of AWS, GitHub, Slack, Stripe and Fly
-  /()\b(?:eyJ[\w.-]{16,4096}|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|github_pat_|xox[a-z]-|[sr]k_(?:live|test)_|f[mo][12]_)[\w-]{10,1024})/g,
+  new RegExp(`()${keyForm}`, 'g'),
 ];
 
 /** Replaces secrets with `***`. Join wrapped lines first, because a secret is recognised by the text before it. */

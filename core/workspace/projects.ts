@@ -267,8 +267,7 @@ function applyFileChanges(project: Project, changes: ReadonlyMap<string, string 
   project.whole = undefined;
 }
 
-const buildProjectFacts = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
-  buildProject({ root, texts: manifests, sources, recorder });
+const buildProjectFacts = ({ root, manifests, sources }: Project): ProjectFacts => buildProject({ root, texts: manifests, sources });
 
 function frozenCopyOf(project: Project, empty: Sources, recorder: Recorder): FrozenProject {
   const [files, manifests] = [new Map(project.files), new Map(project.manifests)];
@@ -280,12 +279,12 @@ function frozenCopyOf(project: Project, empty: Sources, recorder: Recorder): Fro
     .with(new Map(edited.map(({ path, text }) => [path, text])))
     .with(new Map());
   recorder.attach(sources, files);
-  const facts = buildProject({ root: project.root, texts: manifests, sources, recorder });
+  const facts = buildProject({ root: project.root, texts: manifests, sources });
   return {
     facts,
     sourceOf: (_root, path, text) => sources.of(path, text),
     textOf: (_root, path) => files.get(path),
-    withText: (root, path, text) => buildProject({ root, texts: new Map(manifests).set(path, text), sources, recorder }),
+    withText: (root, path, text) => buildProject({ root, texts: new Map(manifests).set(path, text), sources }),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { hasUsingMacro, type Macros, type UseArguments } from '../../core/analysis/sources/macros';
 import type { SourceFile, Sources } from '../../core/analysis/sources/project-sources';
+import { digestOf } from './digest';
 import { emptyStoredCache, type StoredCache } from './stored';
 
 export interface Changes {
@@ -20,7 +21,7 @@ export interface Snapshot {
   readonly manifests: string;
 }
 
-export const useExpansionJson = (macros: Macros, use: UseArguments): string => JSON.stringify(macros.broughtBy(...use) ?? null);
+export const useExpansionDigest = (macros: Macros, use: UseArguments): string => digestOf(JSON.stringify(macros.broughtBy(...use) ?? null));
 
 export const definesMacro = (source: SourceFile | undefined): boolean =>
   source !== undefined && (hasUsingMacro(source.text) || definesMacro(source.earlier));
@@ -31,7 +32,7 @@ export function changesSince(stored: StoredCache, { sources, files, digests, man
   const expandsDifferently =
     stored.uses.length > 0 &&
     [...paths].some(isMacro) &&
-    stored.uses.some(([use, brought]) => useExpansionJson(sources.macros, use) !== brought);
+    stored.uses.some(([use, brought]) => useExpansionDigest(sources.macros, use) !== brought);
   if (expandsDifferently || stored.repos !== sources.macros.repos.key) return { stored: emptyStoredCache, paths: new Set(digests.keys()) };
   return { stored: stored.manifests === manifests ? stored : { ...stored, results: new Map() }, paths };
 }

@@ -11,10 +11,11 @@ import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRec
 import { ruleBudget } from '../../core/lint/linter';
 import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
-import { changesSince, definesMacro, type Snapshot, useExpansionJson } from './changes';
+import { changesSince, definesMacro, type Snapshot, useExpansionDigest } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
 import { createGraphWriter, emptyGraph, type ReadId, searchAt } from './graph';
+import { createBytesTest, createDataTest } from './secrets';
 import type { CachedResult, StoredCache, StoredFile } from './stored';
 import { createReadValidator } from './validation';
 
@@ -129,10 +130,11 @@ export function createProjectCache(before: StoredCache): ProjectCache {
   function currentFile(path: string, source: SourceFile): StoredFile {
     const old = changed.has(path) ? undefined : stored.files.get(path);
     if (old && !derived.has(path)) return old;
+    const holdsSecret = derived.has(path) ? createBytesTest(path, source.text) : undefined;
     return {
       digest: digestOfSource(source),
       hasMacro: definesMacro(source),
-      derived: new Map([...(old?.derived ?? []), ...(derived.get(path) ?? [])]),
+      derived: new Map([...(old?.derived ?? []), ...[...(derived.get(path) ?? [])].filter(([, bytes]) => !holdsSecret?.(bytes))]),
     };
   }
 
@@ -200,13 +202,15 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     },
     toStore() {
       if (isDisabled || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
+      const holdsSecret = createDataTest([...textDigests].map(([path, [text]]) => [path, text]));
       const graph = createGraphWriter(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);
       const all = new Map<string, Map<string, CachedResult>>();
       for (const [path, kinds] of currentResults())
         for (const [kind, { key, value, read }] of kinds)
-          getOrCreateTable(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
+          if (!holdsSecret([value, read]))
+            getOrCreateTable(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
-      const asked = sources?.macros.uses().map((use) => [use, useExpansionJson(sources.macros, use)] as const) ?? [];
+      const asked = sources?.macros.uses().map((use) => [use, useExpansionDigest(sources.macros, use)] as const) ?? [];
       return {
         files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
         manifests,

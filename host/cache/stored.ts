@@ -9,7 +9,7 @@ export interface StoredCache {
   readonly files: ReadonlyMap<string, StoredFile>;
   /** A digest of all non-Elixir files. Nearly every result depends on them, so reads of them are not recorded. */
   readonly manifests: string;
-  /** The expansion of each `use`, as JSON. All analysis of a file depends on these. */
+  /** A digest of the expansion of each `use`. All analysis of a file depends on these. */
   readonly uses: readonly (readonly [use: UseArguments, brought: string])[];
   /** `RepoModules.key`, on which all analysis depends too. */
   readonly repos: string;

@@ -167,7 +167,7 @@ test('JSON, pretty and SARIF reports locate findings in manifests', async (t) =>
   const { findings } = JSON.parse(stdout);
   assert.deepEqual([findings.length, findings[0].path, findings[0].range.start], [1, 'deploy/app.yaml', { line: 13, column: 56 }]);
   const pretty = await netsplit(['check', '--format', 'pretty', '--verbose'], { cwd });
-  assert.match(pretty.stdout, /RELEASE_COOKIE, "😀": 1, value: "pYSQXPnK7mk" \}/);
+  assert.match(pretty.stdout, /RELEASE_COOKIE, "😀": 1, value: "\*{11}" \}/);
   const sarif = JSON.parse((await netsplit(['check', '--format', 'sarif'], { cwd })).stdout);
   assert.equal(sarif.runs[0].results[0].locations[0].physicalLocation.artifactLocation.uri, 'deploy/app.yaml');
 });

@@ -1,5 +1,7 @@
 /** Renders source lines with carets under a range, for terminals. */
+import { onceFor } from '../../../core/elixir/facts';
 import { lineAt, type Range } from '../../../core/text/positions';
+import { withSecretsHidden } from '../../../core/text/source-secrets';
 import type { Document } from '../output/report';
 import { type Colours, printable } from '../terminal/text';
 
@@ -19,8 +21,11 @@ const maxLines = 4;
 const maxWidth = 140;
 const tab = '    ';
 
-/** Renders the source lines of `range`, with carets under the range. */
-export function codeFrame({ text, starts }: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
+const shownTextOf = onceFor(({ text }: Document) => withSecretsHidden(text));
+
+/** Renders the source lines of `range`, with carets under the range. Secrets are hidden. */
+export function codeFrame(document: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
+  const [text, starts] = [shownTextOf(document), document.starts];
   const first = lineAt(starts, range.start);
   const last = Math.max(first, lineAt(starts, Math.max(range.start, range.end - 1)));
   const lastShown = Math.min(last, first + maxLines - 1);

@@ -2,6 +2,7 @@
 import { structuredPatch } from 'diff';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { applyEdits } from '../../../core/text/positions';
+import { withSecretsHidden } from '../../../core/text/source-secrets';
 import type { Document } from '../output/report';
 import { oneLine, printable } from '../terminal/text';
 
@@ -13,7 +14,9 @@ export function suggestionDiff({ edits }: PreparedSuggestion, path: string, docu
       before,
       edits.filter((edit) => (edit.path ?? path) === file),
     );
-    const { hunks } = structuredPatch(file, file, before, after, undefined, undefined, { context: 1 });
+    const { hunks } = structuredPatch(file, file, withSecretsHidden(before), withSecretsHidden(after), undefined, undefined, {
+      context: 1,
+    });
     return hunks.flatMap(({ oldStart, lines }) => [
       `@@ ${oneLine(file)}:${oldStart}`,
       ...lines.filter((line) => !line.startsWith('\\')).map((line) => printable(line.trimEnd())),

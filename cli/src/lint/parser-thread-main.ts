@@ -6,7 +6,7 @@ import { createExtractor, type Extract } from '../../../core/elixir/extract';
 import { loadParser } from '../../../core/elixir/parser';
 import type { PackedTree } from '../../../core/elixir/read';
 import { withBudget } from '../../../core/elixir/step-budget';
-import { useExpansionJson } from '../../../host/cache/changes';
+import { useExpansionDigest } from '../../../host/cache/changes';
 import { encode } from '../../../host/cache/encoding';
 import { type Batch, type File, type SummaryRequest, stateDone, stateTaken, stateWaiting, type WorkerResult } from './thread-protocol';
 
@@ -40,7 +40,7 @@ function summariseAll(wanted: SummaryRequest, extract: Extract): void {
     // The summary's own step limit applies only inside `withBudget`. A summary that hits it is left to the main thread.
     withBudget(1, () => {
       const summary = summarise(file);
-      if (!summary.broken) send({ index, summary: encode(summary), uses: asked.map((use) => [use, useExpansionJson(macros, use)]) });
+      if (!summary.broken) send({ index, summary: encode(summary), uses: asked.map((use) => [use, useExpansionDigest(macros, use)]) });
     });
   }
 }

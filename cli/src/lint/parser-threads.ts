@@ -8,7 +8,7 @@ import type { PerformanceOptions } from '../../../core/analysis/sources/project-
 import { summarise } from '../../../core/analysis/summaries/summary';
 import type { PackedTree } from '../../../core/elixir/read';
 import { getOrCreate } from '../../../core/text/collections';
-import { useExpansionJson } from '../../../host/cache/changes';
+import { useExpansionDigest } from '../../../host/cache/changes';
 import { decode } from '../../../host/cache/encoding';
 import { addressLimit } from '../process/memory-limit';
 import {
@@ -104,7 +104,7 @@ export function createParserThreads(program: string, jobs: number | undefined): 
       // A thread does not know the project's Repos.
       if (macros.repos.isNamedIn(text)) return undefined;
       // Comparing the expansions also records each `use` for the cache, as lowering the file would.
-      return made?.uses.every(([use, brought]) => useExpansionJson(macros, use) === brought) ? decode(made.summary) : undefined;
+      return made?.uses.every(([use, brought]) => useExpansionDigest(macros, use) === brought) ? decode(made.summary) : undefined;
     },
     forget() {
       for (const { parsing, summarising, port } of started.splice(0)) {
