@@ -11,14 +11,31 @@ const cutMark = /^(?:\u2026|\\*" <> \.\.\.)/;
 
 const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
 
-/** Sets the values that are masked from now on. Each bundle has its own list. */
-export function setSecretValues(values: readonly string[]): void {
-  const all = values.flatMap((value) => {
-    const inspected = escaped(value).replaceAll('#{', '\\#{');
-    return [value, escaped(value), inspected, escaped(inspected), encodeURIComponent(value)];
-  });
-  spellings = [...new Set(all)].sort((x, y) => y.length - x.length);
+let values: ReadonlySet<string> = new Set();
+let onAdded: ((added: readonly string[]) => void) | undefined;
+
+export function spellingsOf(value: string): readonly string[] {
+  const inspected = escaped(value).replaceAll('#{', '\\#{');
+  return [value, escaped(value), inspected, escaped(inspected), encodeURIComponent(value.toWellFormed())];
 }
+
+/** Sets the values that are masked from now on. Each bundle has its own list, so `listener` can pass on those that are added later. */
+export function setSecretValues(initial: readonly string[], listener?: typeof onAdded): void {
+  [values, spellings, onAdded] = [new Set(), [], undefined];
+  addSecretValues(initial);
+  onAdded = listener;
+}
+
+export function addSecretValues(more: readonly string[]): void {
+  const added = more.filter((value) => !values.has(value));
+  if (added.length === 0) return;
+  values = new Set([...values, ...added]);
+  spellings = [...new Set([...values].flatMap(spellingsOf))].sort((x, y) => y.length - x.length);
+  onAdded?.(added);
+}
+
+/** The longest come first. */
+export const secretValues = (): readonly string[] => [...values].sort((x, y) => y.length - x.length);
 
 /** Replaces each known secret, or the start of one that was cut off, with what `hide` returns for it. */
 export function maskValuesWith(text: string, hide: (secret: string) => string): string {

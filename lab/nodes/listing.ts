@@ -9,8 +9,8 @@ import { isWithin, selfAndAncestors } from '../../host/paths';
 
 export type Entry =
   | { readonly kind: 'directory' }
-  /** `source` is the file to copy from, if not the entry's own path. `id` identifies the content when the mtime cannot. */
-  | { readonly kind: 'file'; readonly size: number; readonly mtimeMs: number; readonly source?: string; readonly id?: string }
+  /** `source` is the file to copy from, if not the entry's own path. `id` changes with the content, even if the size and mtime do not. */
+  | { readonly kind: 'file'; readonly size: number; readonly mtimeMs: number; readonly source?: string; readonly id: string }
   /** `target` is absolute. */
   | { readonly kind: 'link'; readonly target: string };
 
@@ -21,6 +21,8 @@ export interface Listing {
   readonly roots: readonly string[];
   /** Paths omitted for their size: single files, and directories that are listed without their ignored contents. */
   readonly leftOut: readonly string[];
+  /** The paths that git ignores, with all that is listed below them. */
+  readonly ignored: ReadonlySet<string>;
 }
 
 export interface Selection {
@@ -53,6 +55,7 @@ const defaultIgnoreRules: IgnoreRules = {
 export async function listFiles(selection: Selection): Promise<Listing> {
   const entries = new Map<string, Entry>();
   const leftOut = new Set<string>();
+  const ignored = new Set<string>();
   const roots = [...new Set(selection.roots)];
 
   async function addDirectory(directory: string, inherited: readonly IgnoreRules[] | 'whole'): Promise<void> {
@@ -70,6 +73,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
       await yieldPeriodically(index);
       const file = path.join(directory, child.name);
       if (rules !== 'whole' && isIgnored(file, child.isDirectory(), rules) && !selection.isWhole(file)) optional.push(child);
+      if (optional.at(-1) === child || ignored.has(directory)) ignored.add(file);
     }
     const { dropped, named } = childrenToOmit(directory, optional);
     for (const file of named) leftOut.add(file);
@@ -83,7 +87,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
 
   async function add(file: string, rules: readonly IgnoreRules[] | 'whole'): Promise<void> {
     const stat = tryOrUndefined(() => lstatSync(file));
-    if (stat?.isFile()) entries.set(file, { kind: 'file', size: stat.size, mtimeMs: stat.mtimeMs });
+    if (stat?.isFile()) entries.set(file, { kind: 'file', size: stat.size, mtimeMs: stat.mtimeMs, id: `${stat.mtimeMs} ${stat.ctimeMs}` });
     else if (stat?.isSymbolicLink()) addLink(file);
     else if (stat?.isDirectory()) {
       entries.set(file, { kind: 'directory' });
@@ -111,7 +115,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
     if (!isHeavy) await add(root, inheritedIgnoreRules(root));
     else if (statSync(root).isDirectory()) entries.set(root, { kind: 'directory' });
   }
-  return { entries, roots, leftOut: [...leftOut] };
+  return { entries, roots, leftOut: [...leftOut], ignored };
 }
 
 /** Yields every 500 items, because another cluster's network relay may be waiting for this thread. */

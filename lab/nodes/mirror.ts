@@ -22,7 +22,7 @@ export interface DependencyLocations {
 
 interface MirrorState {
   sources: DependencyLocations;
-  /** For change detection: the size and mtime of each copied file and of its copy. */
+  /** For change detection: the size, mtime and ctime of each copied file and of its copy. */
   stamps: Record<string, string>;
   /** Files that compilation created among the sources, such as a NIF. */
   products: readonly string[];
@@ -52,7 +52,7 @@ export class Mirror {
   readonly tree: string;
   readonly #state: MirrorState;
   #written = '';
-  #listing: Listing = { entries: new Map(), roots: [], leftOut: [] };
+  #listing: Listing = { entries: new Map(), roots: [], leftOut: [], ignored: new Set() };
 
   constructor(private readonly options: MirrorOptions) {
     this.tree = path.join(options.home, 'tree');
@@ -159,7 +159,7 @@ export class Mirror {
     const copy = lstatSync(this.tree + file, { throwIfNoEntry: false });
     if (entry.kind === 'directory') return copy?.isDirectory() ? 'directory' : undefined;
     if (entry.kind === 'link') return copy?.isSymbolicLink() ? `${entry.target} ${readlinkSync(this.tree + file)}` : undefined;
-    return copy?.isFile() ? `${entry.size} ${entry.id ?? entry.mtimeMs} ${copy.size} ${copy.mtimeMs}` : undefined;
+    return copy?.isFile() ? `${entry.size} ${entry.id} ${copy.size} ${copy.mtimeMs} ${copy.ctimeMs}` : undefined;
   }
 
   #isCurrent(file: string, entry: Entry): boolean {

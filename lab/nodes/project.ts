@@ -188,6 +188,7 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
   // Only Mix knows where the dependencies are. If it reports some that the mirror lacks, copy them and compile again.
   for (let sources = mirror.sources; ;) {
     await mirror.update(sources);
+    run.secrets.readFiles(mirror.listing, resolveSymlinks(sources.deps));
     if (repository) await cloneRepository(run, mirror, repository, variant?.commit);
     const layout = { ...layoutOf(mirror, root, build, repository, foreign), ...variant?.layout };
     const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };

@@ -9,6 +9,7 @@ import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
 import type { Hosts } from './hosts';
+import { ProjectSecrets } from './secrets';
 import { Vm } from './vm';
 
 /**
@@ -20,6 +21,7 @@ const maxTemporaryPath = 48;
 export class Run {
   readonly directory: string;
   readonly notices: string[] = [];
+  readonly secrets = new ProjectSecrets();
   #shortDirectory: string | undefined;
   #temporaries = 0;
   readonly #shared = new Map<string, string>();
@@ -106,6 +108,7 @@ export class Run {
   startVm(title: string, command: Command): Vm {
     this.signal.throwIfAborted();
     const vm = new Vm(title, command);
+    this.secrets.watch(vm);
     this.#own(vm.exited, () => {
       vm.fail(this.signal.reason);
       void vm.stop();

@@ -60,6 +60,7 @@ export class Vm {
   readonly #listeners = new Map<string, Set<(data: never) => void>>();
   readonly #withRealPaths: (text: string) => string;
   #lastId = 0;
+  #hasSpoken = false;
   #failure: Error | undefined;
   /** The exit status; `null` after a signal. */
   readonly exited: Promise<number | null>;
@@ -127,7 +128,8 @@ export class Vm {
 
   /** Signals only the VM, not its process group: the watchdog in that group must keep running. */
   signal(name: 'SIGSTOP' | 'SIGCONT' | 'SIGTERM' | 'SIGKILL'): void {
-    this.#child.process.kill(name);
+    // A suspended VM could not halt.
+    if (name !== 'SIGSTOP' || !this.#requests.writableEnded) this.#child.process.kill(name);
   }
 
   /** Halts the VM without stopping its applications. */
@@ -135,12 +137,14 @@ export class Vm {
     this.fail(new LabError(`${this.title} was stopped.`));
     this.#requests.end();
     this.signal('SIGCONT');
-    const timer = setTimeout(() => this.#child.kill(), stopTimeoutMs);
+    // A VM that is still booting has nothing to clean up, and would halt only after its boot, which is slow under load.
+    const timer = setTimeout(() => this.#child.kill(), this.#hasSpoken ? stopTimeoutMs : 0);
     await this.exited;
     clearTimeout(timer);
   }
 
   #receive(line: string): void {
+    this.#hasSpoken = true;
     const message = tryOrUndefined((): Message => JSON.parse(line));
     // The VM died in the middle of a line, which `exited` reports.
     if (message === undefined) return;

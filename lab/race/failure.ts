@@ -7,7 +7,7 @@ import type { Frame, Run, Side, Step } from '../history/race';
 import { involvesTable } from '../oracles/race/durable';
 import { hasWrongAmount, type OrderingTie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
-import { createSecretMasker, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
+import { createSecretMasker, holdsSecretOf, maskSource, secretPlaceholder, secretsOf } from '../oracles/race/secrets';
 import type { FailedVerdict } from '../oracles/race/verdict';
 import type { HarmlessReason } from '../oracles/race/weigh';
 import { acceptedFailuresFor, isHarmlessFailure, judgeDoubleSuccess } from './accepted';
@@ -29,6 +29,7 @@ import { type AcceptedFailures, raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
+import { withStandIns } from './stand-ins';
 import { isNamedForSpending } from './two-successes';
 
 type CallNames = Readonly<Record<Side, string>>;
@@ -98,9 +99,14 @@ function qualifyCallNames(names: CallNames, scenario: Scenario): CallNames {
   return { a: titled('a'), b: scenario.derived === 'sibling' || scenario.derived === 'copy' ? 'itself on a similar row' : titled('b') };
 }
 
+export function withoutRaceFile(failure: RaceFailure): RaceFailure {
+  const { raceFile: _file, raceFileWithheld: _withheld, hasStandIns: _standIns, whyNoRaceFile: _why, ...rest } = failure;
+  return rest;
+}
+
 /** Downgrades a failure to `info`, and drops its race file because the scenario passes. */
-function downgradeToInfo({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFailure, why: string): RaceFailure {
-  return { ...failure, severity: 'info', rank: 0, message: `${failure.message} ${why}` };
+function downgradeToInfo(failure: RaceFailure, why: string): RaceFailure {
+  return { ...withoutRaceFile(failure), severity: 'info', rank: 0, message: `${failure.message} ${why}` };
 }
 
 export const downgradeIfUnlikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
@@ -111,14 +117,19 @@ export function raceFileFields(
   names: CallNames,
   run: Run,
   accepted?: AcceptedFailures,
-): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
+): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld' | 'hasStandIns' | 'whyNoRaceFile'> {
   const { setup } = scenario;
   const source = setup?.kind === 'recorded' && setup.source?.bind(setup, Object.keys(run.rows));
   const raceFile = raceFileOf(source ? { ...scenario, setup: { ...setup, source } } : scenario, names, accepted);
   if (!raceFile) return {};
-  // A race file is committed, and unlike a password in a test, a secret from the shell is not in the repository yet.
-  if (maskValues(raceFile.text) !== raceFile.text) return { raceFileWithheld: true };
-  return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
+  // Unlike a password in a test, a secret from the environment or an ignored file is not in the repository yet.
+  const text = withStandIns(raceFile.text);
+  if (text === undefined) return { raceFileWithheld: true, whyNoRaceFile: 'the file would hold a secret. Give the tests a made-up value' };
+  return {
+    raceFile: { ...raceFile, text },
+    ...(text !== raceFile.text && { hasStandIns: true }),
+    ...(!scenario.revealsRaceFile && holdsSecrets(text, scenario, run) && { raceFileWithheld: true }),
+  };
 }
 
 /**
@@ -291,10 +302,11 @@ function exceptionLines(run: Run): readonly string[] {
 }
 
 /**
- * Whether the race file's text may contain secrets. A recorded setup includes every row of its test, so any secret in those rows counts.
+ * Whether the race file's text may contain secrets. A recorded setup includes every row of its test, so any secret in those rows counts,
+ * unless it has got a stand-in.
  */
 function holdsSecrets(text: string, { setup }: Scenario, run: Run): boolean {
   if (text.includes('Netsplit.Request.run') && /\bsession: |\{"(?:cookie|authorization|[\w-]{0,40}(?:key|token))",/.test(text)) return true;
   if (maskSource(text) !== text || holdsSecretOf([run], text)) return true;
-  return setup?.kind === 'recorded' && secretsOf([{ ...run, rows: {} }]).length > 0;
+  return setup?.kind === 'recorded' && secretsOf([{ ...run, rows: {} }]).some((value) => maskValues(value) !== secretPlaceholder);
 }

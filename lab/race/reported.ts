@@ -70,6 +70,10 @@ export interface RaceFailure {
   readonly raceFile?: { readonly name: string; readonly text: string };
   /** Set if the race file may contain secrets. It can then be saved, but is left out of reports. */
   readonly raceFileWithheld?: true;
+  /** Set until the race file has been run with the stand-ins for its secrets. Not included in reports. */
+  readonly hasStandIns?: true;
+  /** Why a secret keeps the race from being saved, to follow "because". */
+  readonly whyNoRaceFile?: string;
   /** The input for generating candidate edits. Not included in reports. */
   readonly evidence?: Evidence;
   /** The failing run, unmasked, if it failed by its outcome. Not included in reports. */

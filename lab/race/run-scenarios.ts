@@ -12,6 +12,7 @@ import type { Lanes } from './lanes';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { type Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
+import { withStandInsTried } from './stand-in-trial';
 
 export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
@@ -127,7 +128,8 @@ export async function runScenarios(
   for (let batch: readonly Scenario[] | undefined = scenarios; batch; batch = await nextBatch()) {
     total += batch.length;
     const ended = await lanes.map(batch, async (scenario, runner) => {
-      const result = await withFormattedFiles(await examine(scenario, runner), runner.nodes[0]);
+      const examined = await withStandInsTried(await examine(scenario, runner), runner);
+      const result = await withFormattedFiles(examined, runner.nodes[0]);
       durations.push(result.durationMs);
       onEvent?.({ type: 'finished', result });
       return result;

@@ -62,7 +62,7 @@ export class SourceWatch {
 
   #stampOf(name: string): string {
     const stats = this.#statsOf(name);
-    return stats ? `${stats.size} ${stats.mtimeMs}` : '';
+    return stats ? `${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}` : '';
   }
 
   /** Undefined unless it is a readable file. */

@@ -1,4 +1,4 @@
-/** The value of a secret environment variable reaches no output of the lab. */
+/** A secret from the shell, from `.env` or from an ignored file reaches no output of the lab. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,15 @@ import { mixExs, writeProject } from '../support/lab';
 import { startDrill, startRace } from '../support/lab-cli';
 
 const env = { SMS_AUTH_TOKEN: '4f1c9a07d2be4c5e8a33b6d0917e52aa' };
+const loaded = { dotenv: 'Zk3vQ8mLp2Xw7RtY5nBc', unexported: 'Hh6sD1fGj9Kq4WeU0oPa', configured: 'Mm2xC7vBn5Lz8AsT3dFg' };
 const root = writeProject({
+  '.gitignore': '.env\n*.secret.exs\n',
+  '.env': `export PAY_API_KEY="${loaded.unexported}" # Read by the application itself\r\n`,
+  'config/config.exs': 'import Config\nconfig :shop, test_token: "made-up-for-the-tests"\nimport_config "local.secret.exs"\n',
+  'config/local.secret.exs': `import Config
+config :shop, mail: [api_key: "${loaded.configured}"]
+System.put_env("PAGER_TOKEN", "${loaded.dotenv}")
+`,
   'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
   'lib/shop.ex': `defmodule Shop do
   def start(_, _) do
@@ -20,6 +28,13 @@ const root = writeProject({
     Agent.update(Shop, fn _ -> count + 1 end)
   end
 
+  def count_if_known(token), do: if(token == account(), do: count(token), else: Agent.get(Shop, & &1))
+
+  def loaded do
+    [_, key, _] = String.split(File.read!(".env"), "\\"")
+    [key, System.get_env("PAGER_TOKEN"), Application.get_env(:shop, :mail)[:api_key], Application.get_env(:shop, :test_token)]
+  end
+
   def account, do: System.fetch_env!("SMS_AUTH_TOKEN")
 end
 `,
@@ -29,12 +44,14 @@ drill "account" do
   nodes 2
   steps do
     on(:a, String.duplicate("x", 280) <> Shop.account())
+    on(:a, Shop.loaded())
     wait_until(on(nodes(), Shop.account() == "none"), timeout: 1)
   end
 end
 `,
 });
-const assertMasked = (text: string) => assert.ok(text.includes('***') && !text.includes(env.SMS_AUTH_TOKEN.slice(0, 8)), text);
+const secrets = [env.SMS_AUTH_TOKEN, ...Object.values(loaded)];
+const assertMasked = (text: string) => assert.ok(text.includes('***') && !secrets.some((each) => text.includes(each.slice(0, 8))), text);
 
 test("a drill's report, timeline and history mask it", async () => {
   const outputs = ['--html', 't.html', '--history', 't.json', '--output-file', 'json:r.json'];
@@ -44,6 +61,7 @@ test("a drill's report, timeline and history mask it", async () => {
   assert.match(stdout, /left on a: "\*\*\*\d"/);
   for (const text of [stdout + stderr, ...['t.html', 't.json', 'r.json'].map((file) => readFileSync(path.join(root, file), 'utf8'))])
     assertMasked(text);
+  assert.match(readFileSync(path.join(root, 't.json'), 'utf8'), /made-up-for-the-tests/);
 });
 
 test('the error of a failed boot masks it, also as an event', async () => {
@@ -53,11 +71,22 @@ test('the error of a failed boot masks it, also as an event', async () => {
   for (const text of [stdout, stderr]) assertMasked(text);
 });
 
-test('race --save writes no file that holds it, also with the flag that the editor passes', async () => {
-  const calls = ['--call', `Shop.count("${env.SMS_AUTH_TOKEN}")`, '--observe', 'Agent.get(Shop, & &1)'];
-  const { status, stdout, stderr } = await startRace(root, [...calls, '--nodes', '1', '--no-crashes', '--save', '--reveal-race-files'], env)
-    .ended;
+const flags = ['--observe', 'Agent.get(Shop, & &1)', '--nodes', '1', '--no-crashes', '--save', '--reveal-race-files'];
+
+test('a race that passes with a stand-in is not saved, also with the flag that the editor passes', async () => {
+  const call = `Shop.count_if_known("${env.SMS_AUTH_TOKEN}")`;
+  const { status, stdout, stderr } = await startRace(root, ['--call', call, ...flags, '--format', 'json'], env).ended;
   assert.equal(status, 1, stdout + stderr);
-  assert.match(stderr, /not saved, because the file would hold the value of a secret/);
+  assert.match(stderr, /not saved, because .+ with a stand-in for it the race no longer fails in the same way/);
+  assert.equal(JSON.parse(stdout).findings[0].race.raceFile, undefined);
   assert.ok(!existsSync(path.join(root, 'test/netsplit')));
+});
+
+test('a saved race has stand-ins, keeps what the test made up, and still fails', async () => {
+  const call = `Shop.count({"${env.SMS_AUTH_TOKEN}", "${loaded.configured}", "made-up-for-the-tests"})`;
+  const { stdout, stderr } = await startRace(root, ['--call', call, ...flags, '--format', 'json'], env).ended;
+  const { name, text } = JSON.parse(stdout).findings[0].race.raceFile ?? assert.fail(stderr);
+  assert.match(text, /"(?:facade0)+fac1",\s+"standin2x+",\s+"made-up-for-the-tests"/);
+  assert.equal(readFileSync(path.join(root, 'test/netsplit', name), 'utf8'), text);
+  assert.equal((await startRace(root, [], env).ended).status, 1);
 });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { tryOrUndefined } from '../../../core/text/attempt';
 import { gitRecords } from '../git/run-git';
 
-/** The size and modification time of each file, by absolute path. */
+/** The size, mtime and ctime of each file, by absolute path. */
 export type FileStamps = ReadonlyMap<string, string>;
 
 export const isCode = (file: string): boolean => /\.(?:exs?|[hl]?eex|[ehxy]rl)$|\bmix\.lock$/.test(file);
@@ -21,7 +21,7 @@ export function stampFiles(directory: string, cwd: string): FileStamps {
       const stat = statSync(file);
       // Git lists a submodule as one entry.
       if (stat.isDirectory()) filesBelow(file).filter(isCode).forEach(add);
-      else stamps.set(file, `${stat.size} ${stat.mtimeMs}`);
+      else stamps.set(file, `${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`);
     } catch {
       // A deleted file has no stamp.
     }

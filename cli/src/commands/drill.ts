@@ -36,6 +36,7 @@ import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
+import { holdsSecret } from '../lab/secrets';
 import { hasResult } from '../lab/summary';
 import { formatHelpColumns, type ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
@@ -167,7 +168,8 @@ async function reportDrills(
   const keepsFiles = isInterrupted && !verdicts.some(({ result }) => result.scenarios.some(hasResult));
   const unwritten = keepsFiles ? [] : writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
   const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
-  const lastHeld = parsed.has('render') || draft ? undefined : verdicts.filter(({ result }) => hasHeld(result)).at(-1);
+  const lastHeld = parsed.has('render') || draft || isInterrupted ? undefined : verdicts.filter(({ result }) => hasHeld(result)).at(-1);
+  if (isInterrupted && hasFailed && !known) host.note('Stopped. Linting the project for possible causes of the failures.');
   const candidates = known ?? (hasFailed || lastHeld ? await findCauseCandidates(root, parsed.value('config'), host, hasFailed) : []);
   const shownPath = createPathFormatter(host.cwd, root);
   const untested = untestedFindingNotes(histories, candidates, shownPath);
@@ -208,7 +210,10 @@ async function reportDrills(
     hasStopped: firstStopReason(drills) !== undefined,
     keepsFiles,
     ...(parsed.has('verbose') ? long : short),
-    json: (all, shown) => ({ ...jsonDrillReport(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
+    json: (all, shown) => ({
+      ...jsonDrillReport(all, drills, shown),
+      ...(unsaved && !holdsSecret(lab.drillFileOf(unsaved)) && { drillFile: lab.drillFileOf(unsaved) }),
+    }),
   });
   const saved = drafted ?? (parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : []);
   const ending: NextStepContext = { kind: 'drill', parsed, host, root, saved };

@@ -134,11 +134,9 @@ function saveRaceFiles(report: Report, root: string, host: Host): readonly strin
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
     const chosen = failureToSave(finding.occurrences.map(({ failure }) => failure));
     if (!chosen) return [];
-    const { raceFile, raceFileWithheld, place } = chosen;
+    const { raceFile, whyNoRaceFile, place } = chosen;
     if (raceFile) return raceFile;
-    const reason = raceFileWithheld
-      ? 'the file would hold the value of a secret environment variable. Give it a test value'
-      : 'the arguments of the calls cannot be written as Elixir source';
+    const reason = whyNoRaceFile ?? 'the arguments of the calls cannot be written as Elixir source';
     host.note(`${createPathFormatter(host.cwd, root)(place.path)}:${place.line}: not saved, because ${reason}.`);
     return [];
   });

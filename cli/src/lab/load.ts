@@ -2,22 +2,22 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { maskValues } from '../../../core/text/mask';
-import { setSecretValues } from '../../../core/text/mask-values';
+import { addSecretValues, setSecretValues } from '../../../core/text/mask-values';
 import { secretValuesOf } from '../../../host/secret-values';
 import type * as Lab from '../../../lab/index';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 
 /**
- * Loads the lab and calls `use` with it. From then on, both bundles mask the values of secret variables. Rethrows a `LabError` as a
- * `Failure`, which gives exit status 2.
+ * Loads the lab and calls `use` with it. From then on, both bundles mask the values of secret variables, and the secrets that the lab
+ * finds. Rethrows a `LabError` as a `Failure`, which gives exit status 2.
  */
 export async function withLab<T>(host: Pick<Host, 'bundles' | 'env'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {
   const bundle = path.join(host.bundles, 'lab.js');
   const lab: typeof Lab = createRequire(bundle)(bundle);
   const secrets = secretValuesOf(host.env);
   setSecretValues(secrets);
-  lab.setSecretValues(secrets);
+  lab.setSecretValues(secrets, addSecretValues);
   try {
     return await use(lab);
   } catch (error) {

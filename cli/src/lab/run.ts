@@ -7,6 +7,8 @@ import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
 import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter, writeEvent } from './progress';
 
+const stopping = 'Stopping the nodes and cleaning up';
+
 export async function runInLab<Event extends LabEvent, Result>(
   parsed: ParsedArguments,
   host: Host,
@@ -18,8 +20,13 @@ export async function runInLab<Event extends LabEvent, Result>(
   const progress = isEvents ? createEventProgress(host, formatter) : createTextProgress(host, formatter, parsed.has('no-progress'));
   const controller = new AbortController();
   const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
+  const onSignal = () => {
+    interrupt();
+    if (!isEvents) host.note(`${stopping}. Press Ctrl-C again to quit without a report.`);
+    progress.status(stopping);
+  };
   // A second signal ends the process as usual; the nodes halt with it.
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
   // `disconnect` fires when a parent with an IPC channel, such as the MCP server, has exited.
   process.once('disconnect', interrupt);
   if (process.connected === false) interrupt();
@@ -33,11 +40,11 @@ export async function runInLab<Event extends LabEvent, Result>(
       signal: controller.signal,
       progress: progress.message,
       status: progress.status,
-      onEvent: progress.event,
+      onEvent: (event) => (controller.signal.aborted && event.type === 'progress' ? undefined : progress.event(event)),
       onBlocked: isEvents ? ({ host: blocked, from }) => writeEvent(host, { type: 'blocked', host: blocked, from }) : undefined,
     });
   } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('disconnect', interrupt);
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('disconnect', interrupt);
     progress.clear();
   }
 }

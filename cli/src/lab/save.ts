@@ -7,6 +7,7 @@ import { resolveWriteTarget, writeFile } from '../../../host/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { writeOrFail } from '../options/output-paths';
 import type { Host } from '../terminal/host';
+import { holdsSecret } from './secrets';
 
 type LabFileKind = 'race' | 'drill';
 
@@ -14,6 +15,10 @@ type LabFileKind = 'race' | 'drill';
 export function saveFiles(kind: LabFileKind, files: readonly LabFile[], root: string, host: Host): readonly string[] {
   const saved: string[] = [];
   for (const file of files) {
+    if (holdsSecret(file)) {
+      host.note(`the ${kind} was not saved, because its file would hold a secret. Read the value with \`System.fetch_env!/1\` instead.`);
+      continue;
+    }
     const { shown, isNew } = saveFile(kind, file, root, host);
     if (isNew) saved.push(shown);
     else if (!saved.includes(shown)) host.note(`${shown} already has this ${kind}.`);

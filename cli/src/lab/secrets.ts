@@ -11,6 +11,8 @@ const verbatimFields = new Set(['id', 'path', 'edits', 'files', 'raceFile', 'dri
 
 export const maskJson = <Json>(json: Json): Json => maskData(json, maskValues, verbatimFields);
 
+export const holdsSecret = ({ text }: { readonly text: string }): boolean => maskValues(text) !== text;
+
 /** Returns a host whose notes and status line are masked. Standard output is not, because it may be a patch. */
 export function withMaskedNotes(host: Host): Host {
   const { note, statusLine } = host;

@@ -29,7 +29,7 @@ export interface Failure extends Place {
   readonly steps: readonly Step[];
   readonly differences: readonly string[];
   readonly raceFile?: RaceFile;
-  readonly raceFileWithheld?: true;
+  readonly whyNoRaceFile?: string;
   readonly remedy?: string;
   /**
    * Set once the failure is reported as a finding: `confirms` lists the lint findings that it confirms, and `sameCause` other failures with

@@ -91,7 +91,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
         <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
       ${page.isTwoNodes && !isInformation ? html`<p class="note">To check your fix, choose “Run again”: it runs the tests on two nodes.</p>` : nothing}
-      ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: ${failure.raceFileWithheld ? 'it would hold the value of a secret environment variable' : 'the arguments cannot be written as Elixir source'}.</p>`}
+      ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: ${failure.whyNoRaceFile ?? 'the arguments cannot be written as Elixir source'}.</p>`}
       ${outdatedNotice(outdated)}
     </header>
     ${fixView(page, failure)}

@@ -158,7 +158,9 @@ const importBoundaries: readonly ImportBoundary[] = [
     name: 'the lab imports from core only text, libraries, what it shares, the picture and rule types',
     files: /^lab\//,
     allows: ({ from, isType }) =>
-      /^(?:lab\/|host\/paths$|node:|netsplit:agent$|zod\/(?:mini|v4\/core)$|core\/(?:text|lab|libraries|picture)\/)/.test(from) ||
+      /^(?:lab\/|host\/(?:paths|secret-values)$|node:|netsplit:agent$|zod\/(?:mini|v4\/core)$|core\/(?:text|lab|libraries|picture)\/)/.test(
+        from,
+      ) ||
       (from === 'core/lint/rule' && isType),
     refuses: [
       ['lab/race/race', 'core/lint/linter'],

@@ -12,6 +12,7 @@ defmodule Mix.Tasks.Netsplit.Build do
     paths = for {name, Mix.SCM.Path} <- Mix.Project.deps_scms(), do: name
     paths = Map.take(Mix.Project.deps_paths(), paths)
     sources = %{deps: Mix.Project.deps_path(), paths: Enum.sort(Map.values(paths))}
+    Netsplit.Secrets.report()
     Netsplit.Control.pause(:sources, sources)
 
     config = Mix.Project.config()
@@ -75,7 +76,7 @@ defmodule Mix.Tasks.Netsplit.Test do
   def run(_) do
     Process.register(self(), __MODULE__)
     Netsplit.Control.pause(:mix_paused, :started)
-    Mix.Task.run("app.config", [])
+    Netsplit.Secrets.report_after(fn -> Mix.Task.run("app.config", []) end)
     Netsplit.Control.pause(:mix_paused, :loaded)
     if Mix.Project.umbrella?(), do: seed()
     Mix.Task.run("netsplit.test_application", :persistent_term.get(__MODULE__).arguments)

@@ -24,7 +24,7 @@ defmodule Netsplit.Node do
     Mix.start()
     Netsplit.ProjectFile.load(project.projectFile)
     Netsplit.Drill.Tooling.put_declared(project.declared)
-    configure(config)
+    Netsplit.Secrets.report_after(fn -> configure(config) end)
     {:ok, _} = Application.ensure_all_started(:logger)
     isolate(project)
     disable_endpoints(project().applications)

@@ -50,7 +50,11 @@ defmodule Netsplit.UserBuild do
       mark_stale(elem(manifest, 2), fn source, modules ->
         files = for module <- modules, do: "ebin/#{module}.beam"
         beams = Enum.map(files, &relocate_module(from.(&1)))
-        stale? = nil in beams or reads_environment?(Path.expand(source, directory))
+        file = Path.expand(source, directory)
+
+        stale? =
+          nil in beams or reads_environment?(file) or edited_unseen?(file, from.(@manifest))
+
         if not stale?, do: Enum.zip_with(files, beams, &File.write!(to.(&1), &2))
         stale?
       end)
@@ -89,6 +93,16 @@ defmodule Netsplit.UserBuild do
       {:ok, text} -> String.contains?(text, @environment_reads)
       {:error, _} -> true
     end
+  end
+
+  # Mix misses an edit that keeps the size and the mtime. The ctime of the user's file shows it.
+  defp edited_unseen?(file, manifest) do
+    [source, built] = [
+      stat(String.replace_prefix(file, Files.layout().mirror, "")),
+      stat(manifest)
+    ]
+
+    source.mtime <= built.mtime and source.ctime > built.ctime
   end
 
   defp relocate_module(file) do
@@ -173,9 +187,11 @@ defmodule Netsplit.UserBuild do
     bytes
   end
 
-  defp mtime(file) do
+  defp mtime(file), do: stat(file).mtime
+
+  defp stat(file) do
     {:ok, info} = :prim_file.read_file_info(file, time: :posix)
-    File.Stat.from_record(info).mtime
+    File.Stat.from_record(info)
   end
 
   defp list_directory(directory) do
