@@ -13,11 +13,14 @@ import { splitName } from '../libraries/functions';
 import { withClusterSetting } from '../project/evidence';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
 import { isReady } from './conflicts';
+import { type Attempt, noEdit, offering } from './edits/attempt';
 import type { Context, Finding, RelatedPlace, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
 import { inlinedSourceTextOf, wrapperDefinitionOf } from './wrappers/inlined-edits';
 
 /** If a wrapper has more callers than this, its findings are reported without checking those callers. */
 const maxCallers = 8;
+
+const inWrapper = noEdit('A part of this code is in a helper function, which the edit cannot change for this caller alone.');
 
 const leastSevereFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
@@ -55,13 +58,13 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
 
   function withInlinedEdits(rule: Rule, finding: Finding): Finding {
     if (finding.fix || !(rule.fixable || rule.hasSuggestions) || !isNearWrapper(operationsOf(written), finding)) return finding;
+    const inlined = offering(() => unlessTooComplex(() => inlinedEdits()?.(rule, finding)) ?? []);
     const suggestions = (): readonly Suggestion[] => {
       const own = finding.suggestions?.() ?? [];
       if (own.some(isReady)) return own;
-      const more = unlessTooComplex(() => inlinedEdits()?.(rule, finding)) ?? [];
-      return [...more.filter(({ title }) => own.every((each) => each.title !== title)), ...own];
+      return [...inlined.suggestions().filter(({ title }) => own.every((each) => each.title !== title)), ...own];
     };
-    return { ...finding, suggestions };
+    return { ...finding, suggestions, whyNoEdit: () => inlined.whyNoEdit() ?? finding.whyNoEdit?.() };
   }
 
   return function* (rule, context) {
@@ -97,7 +100,7 @@ function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
 }
 
 /** Returns a lookup for the edits that a finding would have with the wrappers inlined. They are suggestions: `--fix` applies none. */
-function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule, finding: Finding) => readonly Suggestion[]) | undefined {
+function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule, finding: Finding) => Attempt) | undefined {
   const real = options.context.project;
   const sources = real?.sources ?? options.sources;
   const inlined = sources && inlinedSourceTextOf(written, real?.code, sources);
@@ -109,9 +112,13 @@ function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule
   const findingsOf = onceFor((rule: Rule) => [...check(rule, context)]);
   return (rule, { range }) => {
     const place = inlined.placeOf(range);
-    const { fix, suggestions } = (place && findingAt(findingsOf(rule), place)) ?? {};
+    const { fix, suggestions, whyNoEdit } = (place && findingAt(findingsOf(rule), place)) ?? {};
     const fixes: readonly Suggestion[] = fix ? [{ title: fix.title, class: 'fix', edits: fix.edits }] : [];
-    return [...fixes, ...(suggestions?.() ?? [])].flatMap(inlined.mapBack);
+    const built = [...fixes, ...(suggestions?.() ?? [])];
+    const mapped = built.flatMap(inlined.mapBack);
+    if (built.length > 0) return mapped.length > 0 ? mapped : inWrapper;
+    const reason = whyNoEdit?.();
+    return reason ? inlined.placeBack(reason) : [];
   };
 }
 
@@ -258,6 +265,7 @@ function withSourceRanges(finding: Finding, path: readonly RelatedPlace[], opaqu
     related: [...related.map(offsets), ...path],
     ...(silencedBy && { silencedBy: offsets(silencedBy) }),
     ...(fix && fits(fix.edits) && { fix: { ...fix, edits: fix.edits.map(offsets) } }),
-    ...(suggestions && fits([]) && { suggestions: () => suggestions().filter(({ edits }) => fits(edits)) }),
+    ...(suggestions &&
+      (fits([]) ? { suggestions: () => suggestions().filter(({ edits }) => fits(edits)) } : { whyNoEdit: () => inWrapper })),
   };
 }

@@ -14,5 +14,7 @@ export function noEditReasonOf({ refusals: [refusal] = [], whyNoEdit, rule }: Li
     // The failure is reported for the suggestions, which do the same work.
     return { message: 'Netsplit could not work out an edit for this code.' };
   }
+  // A range of inlined code has more fields, which the cache must not store.
+  if (reason?.range) return { ...reason, range: { start: reason.range.start, end: reason.range.end } };
   return reason ?? (rule.whyNoEdit === undefined ? undefined : { message: rule.whyNoEdit });
 }

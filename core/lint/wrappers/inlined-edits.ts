@@ -10,7 +10,7 @@ import type { Wrapper } from '../../analysis/summaries/wrappers';
 import { type FileFacts, findFunction, findModule } from '../../elixir/facts';
 import { splitName } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
-import type { Conflict, SuggestedEdit, Suggestion } from '../rule';
+import type { NoEditReason, SuggestedEdit, Suggestion } from '../rule';
 import { callSiteOf, type WrapperDefinition } from './call-site';
 import { mapEdits } from './map-edits';
 import { inlineText, type SourceMap, toInlined, toOriginalPlace } from './source-map';
@@ -21,6 +21,8 @@ const maxInliningPasses = 4;
 export interface InlinedSourceText {
   readonly text: string;
   placeOf(written: Range): Range | undefined;
+  /** Maps the place of a conflict or a reason back to the original source. */
+  placeBack<Remark extends NoEditReason>(remark: Remark): Remark;
   /** Maps a suggestion back to the original source. Returns an empty list if that is impossible. */
   mapBack(suggestion: Suggestion): readonly Suggestion[];
 }
@@ -59,19 +61,20 @@ export function inlinedSourceTextOf(
     file = parse(map.text);
   }
   if (maps.length === 0 || file.broken) return undefined;
-  const placedInSource = (conflict: Conflict): Conflict =>
-    (conflict.path ?? written.path) === written.path
-      ? { ...conflict, range: maps.reduceRight((range, map) => toOriginalPlace(map, range), conflict.range) }
-      : conflict;
+  const placeBack = <Remark extends NoEditReason>(remark: Remark): Remark =>
+    remark.range && (remark.path ?? written.path) === written.path
+      ? { ...remark, range: maps.reduceRight((range, map) => toOriginalPlace(map, range), remark.range) }
+      : remark;
   return {
     text: file.text,
     placeOf: (range) => maps.reduce<Range | undefined>((at, map) => at && toInlined(map, at), range),
+    placeBack,
     mapBack(suggestion) {
       const edits = maps.reduceRight<readonly SuggestedEdit[] | undefined>(
         (all, map) => all && mapEdits(map, all, parse),
         suggestion.edits,
       );
-      const conflicts = suggestion.conflicts?.map(placedInSource);
+      const conflicts = suggestion.conflicts?.map(placeBack);
       return edits ? [{ ...suggestion, edits, ...(conflicts && { conflicts }) }] : [];
     },
   };

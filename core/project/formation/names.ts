@@ -98,7 +98,6 @@ function checkScriptInImage({ node, peers, project }: CheckContext): Problem | u
   // The same place for all deployments, so that it is reported once.
   const dialer = node.dialers.find(({ finder }) => finder.byAddress) ?? node.dialers[0];
   if (!dialer && !mayConnectWithoutDiscovery(project)) return undefined;
-  // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
   return {
     id: 'rel-not-copied',
     message:
@@ -106,6 +105,7 @@ function checkScriptInImage({ node, peers, project }: CheckContext): Problem | u
     place: dialer ? placeOf(dialer.site) : setting,
     fileToEdit: node.image?.path,
     others: evidenceOfLeftOut(node, setting),
+    whyNoFix: 'A node that runs today may lack the variables that the script reads, and would then fail to boot.',
   };
 }
 
@@ -133,6 +133,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
       message,
       place,
       others: relatedLocation(distribution.place, 'Distribution is turned off here.'),
+      whyNoFix: 'Distribution may be turned off on purpose, and turning it on would connect nodes that run alone today.',
     };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;

@@ -17,6 +17,8 @@ export interface Problem {
   readonly others: readonly (Place & { readonly message: string })[];
   /** Present only if the right edit does not depend on other nodes or environments. */
   readonly fix?: { readonly title: string; readonly edits: readonly (Place & TextEdit)[] };
+  /** Why there is no `fix`, if the reason of the problem's rule does not apply. */
+  readonly whyNoFix?: string;
 }
 
 export type ManualCheck = Omit<Check, 'place' | 'deployments'> & { readonly place: Place };

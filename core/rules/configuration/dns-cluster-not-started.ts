@@ -9,6 +9,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
+  whyNoEdit: 'The query may be left over from the Phoenix generator, and starting `DNSCluster` would connect nodes that run alone today.',
   triggers: { words: ['dns_cluster_query'] },
 
   *check(file, { project }) {

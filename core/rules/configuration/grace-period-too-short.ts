@@ -1,4 +1,5 @@
 import { groupBy } from '../../elixir/facts';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { ProjectFinding, Rule } from '../../lint/rule';
 import { launchesOf } from '../../project/formation/launch';
 import { isManifest } from '../../project/manifests';
@@ -15,6 +16,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit changes only a setting that is written as a plain value, or adds one to a plain block of this file.',
   triggers: { manifestWords: ['containers', 'image', 'services', 'app', 'http_service', 'kill_timeout', 'terminationGracePeriodSeconds'] },
 
   *check() {},
@@ -121,6 +123,10 @@ function findingOf(
         ? [{ message: `The \`preStop\` hook uses ${sleep.seconds} s of the grace period.`, path: sleep.path, range: sleep.range }]
         : []),
     ],
-    suggestions: () => (seconds < drain.seconds ? [] : suggestLongerGracePeriod(project, container, grace, seconds, place.path)),
+    ...offering(() =>
+      seconds < drain.seconds
+        ? noEdit('The platform allows no grace period as long as this wait, so the wait itself must become shorter.', drain.place)
+        : suggestLongerGracePeriod(project, container, grace, seconds, place.path),
+    ),
   };
 }

@@ -4,6 +4,7 @@ import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { retiredTopologyKey, type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
 import { exactVersionOf, findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
@@ -28,6 +29,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit changes only options that are written out as a keyword list.',
   triggers: { words: ['Strategy'] },
 
   *check(file, context) {
@@ -39,7 +41,12 @@ export default {
         strategy.package ?? 'libcluster',
         findingsOf(file, topology, strategy, context),
       ))
-        yield finding.suggestions && areTopologiesNeverStarted(file, context.project) ? { ...finding, suggestions: () => [] } : finding;
+        yield finding.suggestions && areTopologiesNeverStarted(file, context.project)
+          ? {
+              ...finding,
+              ...offering(() => noEdit('Nothing starts this topology, so start `Cluster.Supervisor` or remove the topology first.')),
+            }
+          : finding;
     }
   },
 } satisfies Rule;
@@ -126,7 +133,14 @@ function checkIgnoredKey(
   const { discarded } = strategy;
   if (name === discarded?.key && !all.some((other) => discarded.instead.includes(other.name))) {
     const message = `Unsupported key: \`${shortStrategyName(topology)}\` ignores \`${name}\`, so it finds no nodes. ${discarded.advice}`;
-    return { finding: { range: key.expr.range, severity: 'warning', message } };
+    return {
+      finding: {
+        range: key.expr.range,
+        severity: 'warning',
+        message,
+        whyNoEdit: () => noEdit("The strategy needs another option in its place, and only you know that option's value."),
+      },
+    };
   }
   const renamed = strategy.renamed[name];
   const meant = renamed ?? nearest(name, [...strategy.required, ...strategy.optional]);

@@ -7,6 +7,7 @@ import { type Expr, keywordValue } from '../../elixir/ir';
 import { packageOf } from '../../libraries/functions';
 import { connectionFunctions, functionKeys, packageOfStrategy } from '../../libraries/libcluster';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { removeItem } from '../../lint/edits/lists';
@@ -27,6 +28,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: "The edit needs a list of children in the application's `start/2`, and dependencies that are written out in `mix.exs`.",
   triggers: { words: ['topologies', 'Strategy', 'Cluster'] },
 
   *check(file, context) {
@@ -39,20 +41,24 @@ export default {
     if (context.project && place?.path === file.path) {
       const { project } = context;
       // No code refers to `Cluster.Supervisor`. A child that is commented out was probably turned off on purpose.
-      const isTurnedOff = project.code.gather(['Cluster.Supervisor'], commentedSupervisorsIn).length > 0;
+      const [turnedOff] = project.code.gather(['Cluster.Supervisor'], commentedSupervisorsIn);
       yield {
         range: place.keyRange,
         message:
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
-        severity: isTurnedOff ? 'info' : 'warning',
-        suggestions: () => (isTurnedOff ? [] : suggestClusterSupervisor(project)),
+        severity: turnedOff ? 'info' : 'warning',
+        ...offering(() =>
+          turnedOff
+            ? noEdit('The supervisor is commented out here, so it may be turned off on purpose.', turnedOff)
+            : suggestClusterSupervisor(project),
+        ),
       };
     }
   },
 } satisfies Rule;
 
-const commentedSupervisorsIn = ({ comments }: FileFacts) =>
-  comments.flatMap(({ text, range }) => (text.includes('Cluster.Supervisor') ? range : []));
+const commentedSupervisorsIn = ({ comments, path }: FileFacts) =>
+  comments.flatMap(({ text, range }) => (text.includes('Cluster.Supervisor') ? { path, range } : []));
 
 // --- duplicates
 
@@ -148,6 +154,7 @@ function* checkUndefinedCallbacks(file: FileFacts, topology: TopologyExpr, proje
       ...(isNeverCalled && { severity: 'info' as const }),
       message: `Undefined function \`${owner}.${name.value}/${arity}\`: libcluster crashes ${moment}. Use \`${usual}\`.`,
       ...(!owner.includes('partisan') && { fix }),
+      whyNoEdit: () => noEdit('Partisan connects nodes in its own way, so only you know which function is meant.'),
     };
     yield* owner.includes('partisan') ? findingsForVersion(project, 'partisan', [finding]) : [finding];
   }
@@ -180,7 +187,11 @@ function* checkMissingPackages(file: FileFacts, project: ProjectFacts): Iterable
       about: name,
       severity: isLeftOver ? 'info' : 'warning',
       message: `Missing dependency \`${name}\`: this topology cannot run, so it connects no nodes. Add the package to mix.exs, or remove the topology.`,
-      suggestions: () => (isLeftOver ? [] : suggestPackage(project, name, list, isInLibclusterConfig(file, topology))),
+      ...offering(() =>
+        isLeftOver
+          ? noEdit('Another package connects the nodes, so this topology may be left over and meant to go.')
+          : suggestPackage(project, name, list, isInLibclusterConfig(file, topology)),
+      ),
     };
   }
 }

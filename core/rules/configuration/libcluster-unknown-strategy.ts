@@ -4,6 +4,7 @@ import { lookUp } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
@@ -18,6 +19,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'No strategy of libcluster has a similar name or fits these options, so only you know which one is meant.',
   triggers: { words: ['Strategy'] },
 
   check: (file, context) => findingsForVersion(context.project, 'libcluster', findingsIn(file, context)),
@@ -44,10 +46,11 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       message: `Unknown libcluster strategy \`${strategyName}\`: \`Cluster.Supervisor\` fails at boot. ${meant === undefined ? 'Use a built-in strategy, or define this module.' : `Use \`${meant}\`.`}`,
       ...(fits
         ? { fix: { title: `Use ${meant.replace('Cluster.Strategy.', '')}`, edits: [replace(strategy.value.range, meant)] } }
-        : {
-            suggestions: () =>
-              areTopologiesNeverStarted(file, context.project) ? [] : suggestStrategy(file, topology, meant, context.project),
-          }),
+        : offering(() =>
+            areTopologiesNeverStarted(file, context.project)
+              ? noEdit('Nothing starts this topology, so start `Cluster.Supervisor` or remove the topology first.')
+              : suggestStrategy(file, topology, meant, context.project),
+          )),
     };
   }
 }

@@ -4,6 +4,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../elixir/ir';
 import { byHosts } from '../../libraries/libcluster';
 import { changeConfig, schemaFunctions } from '../../libraries/mnesia';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isTopologyUnused, topologiesIn } from '../../project/topologies';
@@ -35,6 +36,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'The edit cannot convert these names without changing other code.',
   triggers: { calls: functionsTakingNodeNames, words: ['Epmd'] },
 
   *check(file, { project }) {
@@ -47,7 +49,7 @@ export default {
         range: e.range,
         message: `Node name as a string: ${by} takes only atoms and fails on this, so the node is never reached. Convert it to an atom.`,
         ...(!isHere && { related: [{ message: 'The string comes from here.', ...source }] }),
-        suggestions: () => atomSuggestions(file, e, shape, strings),
+        ...offering(() => atomSuggestions(file, e, shape, strings)),
       };
     }
   },

@@ -15,6 +15,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   onlyInCluster: true,
+  whyNoEdit: 'The setting must change on all nodes at once, and brings back the disconnects that it was turned off to avoid.',
   triggers: { words: [kernelParameter], manifestWords: [kernelParameter] },
 
   *check(file) {

@@ -33,6 +33,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit changes only a setting that is written out on its own, as a keyword or a flag.',
   triggers: { words: ['partisan'], manifestWords: ['partisan'] },
 
   check: (file, context) => findingsForVersion(context.project, 'partisan', findingsIn(file, context)),

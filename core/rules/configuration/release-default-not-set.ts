@@ -9,6 +9,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit inverts only a plain `-n` test without an `else`, since the other branch would change its meaning too.',
   triggers: { manifestWords: ['RELEASE_NODE', 'RELEASE_DISTRIBUTION', 'RELEASE_COOKIE', 'ERL_FLAGS'] },
 
   *check() {},

@@ -17,6 +17,7 @@ export default {
   designKind: 'job',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The cure is a matter of design: you must choose how one node gets the scheduler, and which jobs are meant for each node.',
   triggers: { words: ['global', 'Supervisor', 'Application'], when: (_, { dependencies }) => dependencies.has('quantum') },
 
   *check(file, { project }) {

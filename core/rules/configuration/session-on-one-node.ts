@@ -23,6 +23,7 @@ export default {
   isAboutLocalStore: true,
   severity: 'warning',
   readsSummaries: true,
+  whyNoEdit: 'The cure is a matter of design: a new store signs everyone out, and each store has its own limits.',
   triggers: {
     words: [...bareFunctionNames([...librarySessionStores.keys()]), ...cacheTriggers.words],
     pattern: new RegExp([...librarySessionStores.keys(), cacheTriggers.pattern.source].join('|')),

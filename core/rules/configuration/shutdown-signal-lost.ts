@@ -11,6 +11,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds only `exec`, and that would not bring the signal to the node with this way of starting it.',
   triggers: { manifestWords: ['CMD', 'ENTRYPOINT', 'cmd', 'entrypoint', 'Cmd', 'Entrypoint', 'command', 'args', 'processes', 'exec'] },
 
   *check() {},

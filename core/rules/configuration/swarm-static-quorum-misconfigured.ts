@@ -21,6 +21,7 @@ export default {
   category: 'consistency',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds the size only beside a setting that is written out in a `config` call.',
   triggers: { words: ['StaticQuorumRing', 'static_quorum_size'] },
 
   *check(file, context) {

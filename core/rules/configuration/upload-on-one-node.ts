@@ -17,6 +17,7 @@ export default {
   isAboutLocalStore: true,
   severity: 'info',
   strict: true,
+  whyNoEdit: 'The cure is a matter of design: the files must move to object storage, or to a volume that all nodes share.',
   triggers: { calls: fileCopyFunctions, pattern: /["/]static["/]/ },
 
   *check(file, { project }) {

@@ -16,6 +16,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The cure is a matter of design: it changes how the members are named, and how they boot.',
   triggers: { calls: [...memberStartFunctions], manifestWords: ['RELEASE_NODE', 'name'] },
 
   *check(file, { project }) {

@@ -13,6 +13,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit converts only a path that is written in this file.',
   triggers: { words: ['data_dir', 'wal_data_dir', 'start_in'] },
 
   *check(file) {

@@ -12,6 +12,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit converts only a configuration that is written in this file.',
   triggers: { calls: [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'] },
 
   *check(file, { project }) {

@@ -11,6 +11,7 @@ export default {
   category: 'availability',
   severity: 'info',
   fixable: 'unsafe',
+  whyNoEdit: 'The edit adds a clause only to an `apply/3` that is written in this file.',
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {

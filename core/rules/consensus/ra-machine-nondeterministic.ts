@@ -7,6 +7,7 @@ import { isLogged } from '../../analysis/values/logging';
 import { isDiscarded } from '../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { type Call, calledName } from '../../elixir/ir';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { conditionValuesIn, nondeterminismBehindCalls, nondeterminismOf, nondeterminismReason } from './analysis/nondeterminism';
 import { groupCallsInApply, isReplicaStorageCall, isWrittenByMachine, machinesIn } from './analysis/ra';
@@ -20,6 +21,7 @@ export default {
   fixable: 'unsafe',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The value cannot come from `meta` or the command without a change to its meaning, or to other code.',
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {
@@ -44,8 +46,8 @@ export default {
         const alike = (byReason.get(why) ?? calls).filter((each) => !behind.has(each));
         const other = alike.find((each) => tested.has(each)) ?? alike[0] ?? call;
         // An edit must replace all calls of a cause, and cannot reach those in other files.
-        const isEditable = !calls.some((each) => behind.has(each));
-        const fix = isEditable && metaTimeFix(file, machine, calls);
+        const foreignCall = calls.find((each) => behind.has(each));
+        const fix = !foreignCall && metaTimeFix(file, machine, calls);
         yield {
           range: call.range,
           ...(other !== call && { alsoAt: other.range.origin ?? other.range }),
@@ -59,9 +61,14 @@ export default {
           ],
           ...(fix
             ? { fix }
-            : isEditable && {
-                suggestions: () => [...metaSuggestions(file, machine, calls), ...commandSuggestions(file, context.project, calls)],
-              }),
+            : offering(() =>
+                foreignCall
+                  ? noEdit(
+                      'The value is read here, in another file, which code outside the machine may use too.',
+                      behind.get(foreignCall)?.at,
+                    )
+                  : [...metaSuggestions(file, machine, calls), ...commandSuggestions(file, context.project, calls)],
+              )),
         };
       }
     }

@@ -8,6 +8,7 @@ import {
   serviceClientModules,
   splitName,
 } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule, Severity } from '../../lint/rule';
 import { groupCallsInApply, isReplicaStorageCall, machinesIn } from './analysis/ra';
 import { effectSuggestions } from './edits/ra-effect';
@@ -19,6 +20,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit converts only calls that `apply/3` makes itself, or through functions of its module.',
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {
@@ -28,7 +30,7 @@ export default {
           range: call.range,
           message: `Side effect in a Raft machine: every replica runs it, and again on log replay. ${effect.instead}.`,
           related: others.map(({ callee }) => ({ message: 'Another side effect of this kind.', range: callee })),
-          suggestions: () => effectSuggestions(file, machine, [call, ...others]),
+          ...offering(() => effectSuggestions(file, machine, [call, ...others])),
           ...(effect.severity && { severity: effect.severity }),
           ...([call, ...others].every((each) => isReplicaStorageCall(file, machine, each)) && { severity: 'info' }),
         };

@@ -17,6 +17,7 @@ export default {
   category: 'correctness',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'Other code uses or waits for this id, and would not match a reference.',
   triggers: { calls: [':ra.pipeline_command/3', ':ra.pipeline_command/4'] },
 
   *check(file, context) {

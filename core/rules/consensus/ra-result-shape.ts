@@ -20,6 +20,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds a clause only to a `case` that ends its function and returns errors already, so that callers expect one.',
   triggers: { calls: [...tripleReturningFunctions, ...indexedQueries] },
 
   *check(file, { project }) {

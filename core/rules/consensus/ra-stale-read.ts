@@ -15,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
+  whyNoEdit: "The cure is a matter of design: the decision must move into the machine's `apply/3`, or wait for a consistent query.",
   triggers: { calls: [...staleQueryFunctions] },
 
   *check(file, context) {

@@ -2,6 +2,7 @@ import { functionsNamedBy } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { packageOf } from '../../libraries/functions';
 import { systems } from '../../libraries/ra';
+import { noEdit } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { lacksPackage } from '../../project/missing-packages';
 import { type Dependency, isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
@@ -14,6 +15,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit starts only the `:default` system, from a function of a module: another system needs your configuration.',
   triggers: { calls: [...serverStartFunctions, ':ra.start/0'] },
 
   *check(file, { project }) {
@@ -35,6 +37,7 @@ export default {
         about: 'ra',
         severity: 'warning',
         message: `Missing dependency \`ra\`: this call raises, so no Raft member starts. Add \`{:ra, "${packageOf('ra')?.requirement}"}\` to mix.exs.`,
+        whyNoEdit: () => noEdit('Whether the project is meant to depend on `:ra` is your decision.'),
       };
     if (startsSystem(project)) return;
     if (callsInProject(project, serverStartFunctions).some(({ path }) => path < file.path)) return;

@@ -5,6 +5,7 @@ import { everything } from '../../analysis/values/flow/parts';
 import { callsTo, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { literalCommands } from './analysis/ra';
 import { unknownOutcomeSuggestions } from './edits/ra-timeout';
@@ -16,6 +17,7 @@ export default {
   severity: 'warning',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit replaces only a result that it can turn into `{:error, :timeout}` without changing other code.',
   triggers: { calls: [':ra.process_command'] },
 
   *check(file) {
@@ -43,7 +45,7 @@ export default {
             hasIdLikeName(command) ||
             (results.filter(isFailure).every(namesUnknownOutcome) &&
               (!retried || commands.every((each) => hasIdLikeName(each) || hasIdempotentName(each)))),
-          suggestions: () => unknownOutcomeSuggestions(file, results),
+          ...offering(() => unknownOutcomeSuggestions(file, results)),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
           }),

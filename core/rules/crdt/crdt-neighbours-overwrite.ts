@@ -9,6 +9,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs the loop over the nodes, or the `:nodeup` clause, in the same function as this call.',
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
   *check(file, { project }) {

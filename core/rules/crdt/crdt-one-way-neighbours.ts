@@ -1,5 +1,6 @@
 import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { noEdit } from '../../lint/edits/attempt';
 import type { Finding, Rule } from '../../lint/rule';
 import { startsIn } from '../../project/sites';
 import { localReplicaId, type SetNeighboursCall, setNeighboursCallsIn } from './analysis/neighbours';
@@ -12,6 +13,7 @@ export default {
   severity: 'warning',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'This replica is not in scope where the neighbours of the other one are set.',
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, { project }) {
@@ -42,6 +44,7 @@ const replicasWithoutNeighbours = (file: FileFacts): readonly Finding[] =>
       onlyInCluster: true,
       message:
         'DeltaCrdt without neighbours: this replica never syncs, so each node has its own data. Call `DeltaCrdt.set_neighbours/2` at start and on `:nodeup`.',
+      whyNoEdit: () => noEdit('The cure is a matter of design: a process must find the other replicas, and follow the nodes that join.'),
     }));
 
 /** Wildcard id for an unknown replica. */

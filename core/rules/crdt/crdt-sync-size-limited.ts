@@ -15,6 +15,7 @@ export default {
   severity: 'warning',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds the option only to a plain call or a list of options that is written out.',
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, context) {

@@ -14,6 +14,7 @@ export default {
   severity: 'info',
   strict: true,
   readsSummaries: true,
+  whyNoEdit: 'One transaction for the row and the job changes what a failed insert of the job does, so the cure is your decision.',
   triggers: { words: ['Oban', 'Repo', 'Worker'] },
 
   *check(file, { project }) {

@@ -16,6 +16,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   onlyInCluster: true,
+  whyNoEdit: 'The files do not show how long a migration takes, and so whether a boot can wait for it.',
   triggers: { words: ['Migrator'] },
 
   *check(file, context) {

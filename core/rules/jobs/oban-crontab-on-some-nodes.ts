@@ -15,6 +15,7 @@ export default {
   summary: 'Oban’s crontab differs between nodes, and a node without an entry can become leader.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: 'Each cure changes the roles of your nodes, and the code does not show which roles are deployed.',
   triggers: { words: ['crontab'], pattern: /System\.(?:get_env|fetch_env)/ },
 
   *check(file, { project }) {

@@ -13,6 +13,7 @@ export default {
   summary: 'Oban uses Postgres notifications, which a transaction pooler does not deliver.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: '`Oban.Notifiers.PG` needs connected nodes, and the code does not show that every deployment connects them.',
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {

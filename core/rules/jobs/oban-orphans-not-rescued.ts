@@ -21,6 +21,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds Lifeline only to settings that are written out as keyword lists.',
   triggers: { words: ['plugins', 'queues'], pattern: /\bOban\b/ },
 
   *check(file, { project }) {

@@ -13,6 +13,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds `rescue_after` only to options that are written out as a keyword list.',
   triggers: { words: ['Lifeline', 'lifeline'] },
 
   *check(file, { project }) {

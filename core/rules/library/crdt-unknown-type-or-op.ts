@@ -24,6 +24,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: '`DeltaCrdt` has no call that does the same in this place, so the data needs another layout or other code.',
   triggers: { words: ['DeltaCrdt'] },
 
   check: (file, context) => findingsForVersion(context.project, 'delta_crdt', findingsIn(file, context)),

@@ -3,6 +3,7 @@ import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, isAtom, tupleItems } from '../../elixir/ir';
 import { findingsForVersion } from '../../lint/coverage';
+import { noEdit } from '../../lint/edits/attempt';
 import { insertAt } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
@@ -18,6 +19,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a plain call, and for server ids a name that is an atom and in scope there.',
   triggers: {
     calls: [
       ':ra.start_cluster',
@@ -52,7 +54,11 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
 function missingSystemFinding(file: FileFacts, call: Call, since: number, { project }: Context): Finding {
   const defect = `Missing system argument: since \`:ra\` ${since}.0, \`${call.name}\` raises without it.`;
   if (codeAround(file, project).mayCall(':ra_system.start'))
-    return { range: call.callee, message: `${defect} Pass the name of the system that the project starts as the first argument.` };
+    return {
+      range: call.callee,
+      message: `${defect} Pass the name of the system that the project starts as the first argument.`,
+      whyNoEdit: () => noEdit('The project starts a `:ra` system of its own, and only you know which system this call is for.'),
+    };
   // The form of `start_cluster` that takes a system has no timeout argument.
   const timed = call.name === 'start_cluster' && call.args.length === 4;
   const edits = call.parens && !call.piped && !timed ? [insertAt(call.parens.start, ':default, ')] : [];

@@ -11,6 +11,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'No function of this version of the library is known to do the same with these arguments.',
   triggers: { calls: knownModules.map((module) => `${module}.*`) },
 
   *check(file, context) {

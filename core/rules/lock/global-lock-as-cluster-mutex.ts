@@ -14,6 +14,7 @@ export default {
   category: 'partition-tolerance',
   designKind: 'lock',
   severity: 'info',
+  whyNoEdit: 'No change to the lock helps: the external system must reject the second writer, and how depends on its schema or API.',
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
   *check(file, { project }) {

@@ -12,6 +12,7 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit releases the lock only after work in this branch, and only if evaluating the lock id again gives the same id.',
   triggers: { calls: [':global.set_lock'] },
 
   *check(file, { project }) {

@@ -16,6 +16,7 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds a failure branch only where the code shows what it may return, and no comment would be lost.',
   triggers: { calls: [':global.trans/4', ':global.set_lock/3'] },
 
   *check(file, { project }) {

@@ -17,6 +17,7 @@ export default {
   designKind: 'lock',
   severity: 'error',
   fixable: 'unsafe',
+  whyNoEdit: 'The edit covers only a `:global.trans` without a retry limit, whose lock id has no other use.',
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
   *check(file, { project }) {
@@ -40,7 +41,7 @@ export default {
         // Lower the severity for a non-constant requester, since it is less certain that callers share it.
         ...(!comesOnlyFrom(file, requester, 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester in this lock id is the same for every caller.', range: requester.range }] }),
-        ...(fix && { fix }),
+        ...(fix && ('edits' in fix ? { fix } : { whyNoEdit: () => fix })),
       };
     }
   },

@@ -1,6 +1,7 @@
 import { functionWords, isLeaseName, splitIntoWords, wordsOfExprs } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Finding, Rule } from '../../lint/rule';
 import { isSameKey, type RedisCommand, redisCommandsIn, setsExpiry, setsIfAbsent } from './analysis/redis';
 import { compareAndDeleteSuggestions, setIfAbsentSuggestions } from './edits/redis';
@@ -12,6 +13,7 @@ export default {
   designKind: 'lock',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a `SET` with an expiry in a `Redix.command` whose reply is not used.',
   triggers: { words: ['SETNX', 'NX', 'setnx', 'nx', 'SET'] },
 
   *check(file) {
@@ -30,6 +32,7 @@ export default {
         ...(!deleted && { severity: 'info' as const }),
         message:
           'Redis lock acquired without a TTL: if the holder crashes, it is never released. Set the expiry in the same `SET` command: `"NX", "PX", ttl`.',
+        whyNoEdit: () => noEdit('Only you know how long the work may take, and what must happen if the lock expires before it ends.'),
       };
     }
     const evals = commands.filter(({ verb }) => verb.startsWith('EVAL'));
@@ -55,7 +58,7 @@ export default {
           'Unsafe Redis lock release: if the lock has expired, this deletes the next holder’s lock. ' +
           'Use a Lua script that deletes it only if it still holds your token.',
         related: [{ message: 'The lock is acquired with an expiry here.', range: lock.list.range }],
-        suggestions: () => compareAndDeleteSuggestions(file, { list, verb, key, rest }, lock),
+        ...offering(() => compareAndDeleteSuggestions(file, { list, verb, key, rest }, lock)),
       };
     }
   },

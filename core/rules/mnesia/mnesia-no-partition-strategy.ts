@@ -5,6 +5,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
@@ -19,6 +20,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a table with a constant name, whose options are written out as a list.',
   triggers: { calls: [':mnesia.create_table', ':mnesia.add_table_copy', 'Memento.Table.create', 'Memento.Table.create!'] },
 
   *check(file, context) {
@@ -40,8 +42,13 @@ export default {
         : tables.length > 0
           ? 'Mnesia split-brain: both sides of a partition can write to this table, with no automatic merge. Pass `majority: true`, and write in transactions.'
           : 'Mnesia split-brain: both sides of a partition can write, with no automatic merge. Call `:mnesia.change_table_majority(table, true)` and write in transactions.',
-      suggestions: () =>
-        isGrowing ? [] : tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range),
+      ...offering(() =>
+        isGrowing
+          ? noEdit('Nodes add their copies and none is removed, so the copies of dead nodes would soon prevent a majority.')
+          : tables.length > 0
+            ? majoritySuggestions(file, project, tables)
+            : changeMajoritySuggestions(file, first.range),
+      ),
     };
   },
 } satisfies Rule;

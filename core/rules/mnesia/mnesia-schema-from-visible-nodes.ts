@@ -4,6 +4,7 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
 import { stopFirstSuggestions } from './edits/mnesia-setup';
@@ -15,6 +16,7 @@ export default {
   severity: 'info',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The cure needs a fixed list of nodes, which only your deployment knows.',
   triggers: {
     calls: [
       ':mnesia.create_schema',
@@ -40,7 +42,7 @@ export default {
             ? 'Mnesia schema created after start: the call fails, and so does creating tables with `disc_copies`. Create the schema before `:mnesia.start/0`.'
             : 'Mnesia schema created after start: the call fails and has no effect. Remove it, or create the schema before `:mnesia.start/0`.',
           related: [{ message: 'Mnesia is started here.', range: start.range }],
-          suggestions: () => stopFirstSuggestions(file, start, create),
+          ...offering(() => stopFirstSuggestions(file, start, create)),
         };
         continue;
       }

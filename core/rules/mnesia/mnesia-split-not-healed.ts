@@ -11,6 +11,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   onlyInCluster: true,
+  whyNoEdit: "Recovery discards one side's tables, and whether to automate that is your decision.",
   triggers: { words: ['majority', 'change_table_majority'] },
 
   *check(file, { project }) {

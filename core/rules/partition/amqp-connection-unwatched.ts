@@ -10,6 +10,7 @@ export default {
   summary: 'A RabbitMQ consumer does not monitor its connection.',
   category: 'partition-tolerance',
   severity: 'warning',
+  whyNoEdit: 'Reconnecting needs a delay that fits the application: a plain restart can take the supervisor down while the broker is away.',
   triggers: { words: ['AMQP'] },
 
   *check(file) {

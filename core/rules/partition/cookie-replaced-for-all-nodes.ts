@@ -27,6 +27,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds the node only to a plain call of `set_cookie`, without a comment in it.',
   triggers: { calls: cookieSetters },
 
   *check(file, { project }) {

@@ -10,6 +10,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   fixable: 'unsafe',
+  whyNoEdit: "The module's clauses and subscriptions expect different formats, so only you know which one is meant.",
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {

@@ -26,6 +26,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'Only you know what must happen when the connection fails: a retry, an error or a log line.',
   triggers: { calls: connects },
 
   *check(file) {

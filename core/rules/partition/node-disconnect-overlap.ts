@@ -11,6 +11,7 @@ export default {
   summary: 'Disconnecting one node can make `:global` disconnect both nodes from all others.',
   category: 'partition-tolerance',
   severity: 'info',
+  whyNoEdit: 'The cure is a change of operations, and the code does not show which node should leave.',
   triggers: { calls: disconnectFunctions },
 
   *check(file, { project }) {

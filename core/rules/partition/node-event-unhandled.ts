@@ -10,6 +10,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   fixable: 'unsafe',
+  whyNoEdit: 'The edit adds clauses only to the `handle_info/2` of a GenServer.',
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {

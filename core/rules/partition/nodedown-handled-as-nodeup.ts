@@ -12,6 +12,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'Netsplit knows no call that undoes this addition.',
   triggers: { words: ['nodedown'] },
 
   *check(file) {

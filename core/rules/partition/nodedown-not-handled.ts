@@ -16,6 +16,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: "Netsplit cannot undo what the `:nodeup` clause does, and adds an empty clause only to a GenServer's `handle_info/2`.",
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {

@@ -14,6 +14,7 @@ import {
 } from '../../elixir/facts';
 import { calledName, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
 import { nodeListFunctions } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
 import { suggestInitialNodeList } from './edits/nodedown';
@@ -24,6 +25,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a clause that adds each node itself to a list or a `MapSet`.',
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {
@@ -39,7 +41,7 @@ export default {
         message:
           'Node list starts empty: already connected nodes send no `:nodeup`, so they are missing after a restart. Initialize it from `Node.list/0` after subscribing.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
-        suggestions: () => suggestInitialNodeList(file, subscription.call, kept.at, start),
+        ...offering(() => suggestInitialNodeList(file, subscription.call, kept.at, start)),
       };
     }
   },

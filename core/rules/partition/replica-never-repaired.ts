@@ -15,6 +15,7 @@ export default {
   severity: 'info',
   onlyInCluster: true,
   readsSummaries: true,
+  whyNoEdit: 'The cure is a matter of design: the right way to merge two copies depends on what the data means.',
   triggers: {
     words: ['GenServer', 'Agent', 'rpc', 'erpc', 'gen_rpc', 'Node'],
     parts: ['multicall', 'multicast'],

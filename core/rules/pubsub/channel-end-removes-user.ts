@@ -18,6 +18,7 @@ export default {
   summary: 'A terminating channel removes a user who may have reconnected on another channel.',
   category: 'consistency',
   severity: 'warning',
+  whyNoEdit: 'The cure is a matter of design: the store must record which connection each entry belongs to.',
   triggers: { words: ['terminate'] },
 
   *check(file, { project }) {

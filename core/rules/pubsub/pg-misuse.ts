@@ -4,6 +4,7 @@ import { allOrigins, type Origin, originsOf } from '../../analysis/values/origin
 import { callsTo, type FileFacts, groupBy, moduleOf } from '../../elixir/facts';
 import { type Call, containsAtom, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { knownBehaviours, libraryFunctionOf } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
@@ -33,14 +34,14 @@ export default {
   category: 'correctness',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a plain call whose result it can keep.',
   triggers: { words: ['pg', 'pg2'] },
 
   *check(file, context) {
     const { project } = context;
     const old = supportsOldOtp(file, context) ? [] : callsTo(file, pg2Functions);
-    const suggestions = () =>
-      old.length > 0 ? pg2MigrationSuggestions(file, old, project && !startsDefaultScope(project) ? project : undefined) : [];
-    for (const call of old) yield { ...pg2RemovedFinding(call), suggestions };
+    const migration = offering(() => pg2MigrationSuggestions(file, old, project && !startsDefaultScope(project) ? project : undefined));
+    for (const call of old) yield { ...pg2RemovedFinding(call), ...migration };
     for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* remotePidFindings(file, call);
     if (project && !project.package) yield* namedScopeFindings(file, project);
     const [first] = callsTo(file, defaultScopeFunctions);
@@ -51,7 +52,7 @@ export default {
         ...(startedScopes(project).length > 0 && { severity: 'info' as const }),
         message:
           'The default `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Add `%{id: :pg, start: {:pg, :start_link, []}}` to a supervisor.',
-        suggestions: () => startScopeSuggestions(file, project),
+        ...offering(() => startScopeSuggestions(file, project)),
       };
     }
   },
@@ -69,7 +70,7 @@ function* namedScopeFindings(file: FileFacts, project: ProjectFacts): Iterable<F
       range: first.callee,
       message:
         'This `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Start it in a supervisor with `:pg.start_link/1`.',
-      suggestions: () => startScopeSuggestions(file, project, scope),
+      ...offering(() => startScopeSuggestions(file, project, scope)),
     };
   }
 }

@@ -9,6 +9,7 @@ import { type FileFacts, findFunction, isProcess, type ModuleDef } from '../../e
 import { senderOption } from '../../libraries/phoenix-pubsub';
 import { compareVersions } from '../../libraries/versions';
 import { exactVersionOf } from '../../lint/coverage';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Finding, RelatedPlace, Rule, Suggestion } from '../../lint/rule';
 import { clusterEvidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
@@ -29,6 +30,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds a clause only to a GenServer, a LiveView, a channel or a GenStage, whose result it knows.',
   triggers: { words: ['handle_info'] },
 
   *check(file, { project, previous }) {
@@ -70,8 +72,11 @@ function unhandledFinding(
     ...((isUnrouted(module, project.code) || filesWithHooks(module.behaviours, project.code).length > 0) && { severity: 'info' }),
     message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${advice} ${formatMessageList(missed)}.`,
     related: [...missed.map(broadcastLocationOf), ...nearMisses, ...subscribed],
-    // No suggestion for a near miss: a clause that ignores the message would hide the mistake in the existing one.
-    suggestions: () => (nearMisses.length > 0 ? [] : handleInfoClauseSuggestions(file, module, messages)),
+    ...offering(() =>
+      nearMisses[0]
+        ? noEdit('This clause nearly matches, and a new one that ignores the message would hide its mistake.', nearMisses[0])
+        : handleInfoClauseSuggestions(file, module, messages),
+    ),
   };
 }
 
@@ -96,7 +101,11 @@ function rollingDeployFinding(
   const added = unhandledMessagesOf(old, previous, project).filter(isNew);
   if (added.length > 0) {
     const message = `Unhandled broadcast in a rolling deploy: the old version of this process crashes on ${formatMessageList(added)}. Deploy the clause before the broadcast.`;
-    return { message, related: added.map(broadcastLocationOf) };
+    return {
+      message,
+      related: added.map(broadcastLocationOf),
+      whyNoEdit: () => noEdit('The code that crashes is already deployed, so the cure is the order of your releases.'),
+    };
   }
   const dropped = unhandledMessagesOf(listener, project, previous).filter(isNew);
   if (dropped.length === 0) return undefined;

@@ -21,6 +21,7 @@ export default {
   summary: 'All replicas give the Redis adapter of `Phoenix.PubSub` the same node name.',
   category: 'correctness',
   severity: 'warning',
+  whyNoEdit: 'The deployment decides what tells the instances apart, and the files do not show it.',
   triggers: { words: ['PubSub'], pattern: [/Redis/, /adapter/] },
 
   *check(file, { project }) {

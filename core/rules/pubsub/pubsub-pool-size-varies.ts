@@ -23,6 +23,7 @@ export default {
   severity: 'error',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'A constant would leave the variables that compute this size unused.',
   triggers: { words: ['PubSub'], pattern: /pool_size/ },
 
   *check(file, { project }) {

@@ -39,6 +39,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit must cover every subscription of these callbacks, and one is not a plain `subscribe` statement.',
   triggers: { words: repeatedCallbacks, when: ({ reaches }) => reaches([subscribeSearch.word], { from: repeatedCallbacks }) },
 
   *check(file, { project }) {

@@ -27,6 +27,7 @@ export default {
   severity: 'warning',
   strict: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'Moving the work to a task changes its order and its failures, and only you know whether those matter.',
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {

@@ -11,6 +11,7 @@ export default {
   category: 'correctness',
   severity: 'info',
   reportsAtOrigin: true,
+  whyNoEdit: 'The code does not show whether every node finds the same recipients, and a local broadcast drops messages if they differ.',
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {

@@ -13,6 +13,7 @@ export default {
   category: 'consistency',
   designKind: 'lock',
   severity: 'warning',
+  whyNoEdit: 'A checkout holds its connection during all the work, and only you know the `:timeout` that the work needs.',
   triggers: { words: ['pg_advisory_unlock', 'pg_advisory_unlock_all', 'pg_advisory_unlock_shared'] },
 
   *check(file, { project }) {

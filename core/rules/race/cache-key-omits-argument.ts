@@ -21,6 +21,7 @@ export default {
   summary: 'A cache key omits an argument that the cached query depends on.',
   category: 'consistency',
   severity: 'warning',
+  whyNoEdit: 'Every place that writes or evicts the entry must use the new key too, and Netsplit may not see them all.',
   triggers: { words: ['cacheable'], calls: readThroughFunctions },
 
   *check(file) {

@@ -17,15 +17,16 @@ import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { addToGroup, ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { calledName, type Expr, isAlias, tupleItems } from '../../elixir/ir';
+import { type Attempt, noEdit, offering } from '../../lint/edits/attempt';
 import { suggestFix } from '../../lint/edits/code';
-import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { restartOptionOf, startedOnDemand } from '../../project/on-demand';
 import { isAtStart } from '../../project/usage/startup';
 import { contains, type Range } from '../../text/positions';
 import { callsWhereis } from './analysis/endpoints';
 import { namedTablesOf } from './analysis/stores';
-import { listAround, moveItemsAfter } from './edits/child-order';
+import { isRestForOneList, listAround, moveItemsAfter, orderDecidesRestarts } from './edits/child-order';
 
 export default {
   id: 'child-uses-later-sibling',
@@ -34,6 +35,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   readsSummaries: true,
+  whyNoEdit: 'The edit reorders only children that are written out in one list.',
   triggers: { words: ['Supervisor'] },
 
   *check(file, context) {
@@ -49,10 +51,16 @@ export default {
         const other = found && children[owners.get(found.name) ?? at];
         if (!found || !other) continue;
         const between = children.slice(at + 1, children.indexOf(other) + 1);
-        const isNeeded = between.some((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
+        const user = between.find((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
         yield {
           range,
-          suggestions: () => (isNeeded ? [] : startAfterSuggestions(file, range, other.range)),
+          ...offering(() =>
+            user
+              ? noEdit('This child uses the earlier one when it starts, so moving that one would cause the same race here.', {
+                  range: user.range,
+                })
+              : startAfterSuggestions(file, range, other.range),
+          ),
           // Group by the later child: starting it earlier resolves the findings of all children that use it.
           cause: String(other.range.start),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
@@ -86,7 +94,11 @@ function* registryOrderFindings(code: Code, file: FileFacts, children: readonly 
         range: child.range,
         message: `Child order race: \`${lastPart(nameOf(registry))}\` starts later and stops earlier than the processes that register in it. Move this child after it in the list.`,
         related: [{ message: 'A process registers here.', path: use.path, range: use.range }],
-        suggestions: () => (children[at - 1] === child ? startAfterSuggestions(file, child.range, registry.range) : []),
+        ...offering(() =>
+          children[at - 1] === child
+            ? startAfterSuggestions(file, child.range, registry.range)
+            : noEdit('The move would pass this child, which may depend on the order.', { range: (children[at - 1] ?? registry).range }),
+        ),
       };
     }
     addToGroup(earlier, list, registry);
@@ -104,8 +116,9 @@ const registriesJoinedIn = (file: FileFacts) =>
     });
   });
 
-function startAfterSuggestions(file: FileFacts, child: Range, other: Range): readonly Suggestion[] {
+function startAfterSuggestions(file: FileFacts, child: Range, other: Range): Attempt {
   const list = listAround(file, [child, other]);
+  if (list && isRestForOneList(file, list.range)) return orderDecidesRestarts;
   const [from = -1, to = -1] = [child, other].map((range) => list?.items.findIndex((item) => contains(item.range, range)));
   return list && from >= 0 && from < to
     ? suggestFix('Start it after the child that it uses', moveItemsAfter(file, list, list.items.slice(from, from + 1), to))

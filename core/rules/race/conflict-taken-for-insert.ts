@@ -13,6 +13,7 @@ export default {
   summary: 'An insert that was skipped by `on_conflict: :nothing` is treated as a new row.',
   category: 'consistency',
   severity: 'info',
+  whyNoEdit: 'Each cure changes what the insert returns after a conflict, and callers may depend on that.',
   triggers: { words: ['on_conflict'], pattern: /:nothing\b/ },
 
   *check(file, { project }) {

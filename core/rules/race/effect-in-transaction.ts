@@ -16,6 +16,7 @@ export default {
   summary: 'An external request is sent inside a database transaction.',
   category: 'consistency',
   severity: 'warning',
+  whyNoEdit: 'After the commit, a failed request no longer rolls back, so you must decide whether to retry it or to compensate.',
   triggers: {
     words: ['Repo', 'Multi'],
     pattern: transactionTextPattern,

@@ -2,8 +2,9 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { type Attempt, noEdit, offering } from '../../lint/edits/attempt';
 import { suggestFix } from '../../lint/edits/code';
-import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type ChildList, childListsIn, childOrderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
 import {
@@ -18,7 +19,7 @@ import {
   needsNoOtherChild,
   requestHandlerOf,
 } from './analysis/endpoints';
-import { moveItemsAfter, moveToEnd } from './edits/child-order';
+import { isRestForOneList, moveItemsAfter, moveToEnd, orderDecidesRestarts } from './edits/child-order';
 
 export default {
   id: 'endpoint-before-dependency',
@@ -28,6 +29,7 @@ export default {
   onlyInCluster: true,
   hasSuggestions: true,
   readsSummaries: true,
+  whyNoEdit: 'The edit reorders only children that are written out in one list, and none out of its condition.',
   triggers: { words: ['Supervisor'], pattern: /Supervisor\.(?:start_link|init)|supervise\(/ },
 
   *check(file, { project }) {
@@ -95,7 +97,7 @@ function findingOf(siblings: Siblings, first: LateSibling, all: readonly LateSib
       { message: `${shown(use)} is started here.`, range: sibling.range },
       { message: `A request, channel or LiveView uses ${shown(use)} here.`, path: use.path, range: use.range },
     ]),
-    suggestions: () => suggestionsFor(siblings, first, all),
+    ...offering(() => suggestionsFor(siblings, first, all)),
   };
 }
 
@@ -103,13 +105,10 @@ function findingOf(siblings: Siblings, first: LateSibling, all: readonly LateSib
  * Suggests moving the endpoints after the siblings they use. If a child in between needs an endpoint, moves those siblings before the
  * endpoints instead, unless they may depend on a child that they would pass.
  */
-function suggestionsFor(
-  { file, project, list: all, specsOf }: Siblings,
-  first: LateSibling,
-  late: readonly LateSibling[],
-): readonly Suggestion[] {
+function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: LateSibling, late: readonly LateSibling[]): Attempt {
   const list = parentOf(file, first.endpoint);
   if (list?.kind !== 'list') return [];
+  if (isRestForOneList(file, list.range)) return orderDecidesRestarts;
   const own = late.filter(({ endpoint }) => list.items.includes(endpoint));
   const endpoints = [...new Set(own.map(({ endpoint }) => endpoint))];
   const childrenOf = (item: Expr): readonly Expr[] => [...childOrderOf(file, item).later.keys()];
@@ -122,7 +121,8 @@ function suggestionsFor(
     ? list.items.slice(from, to + 1).flatMap(childrenOf)
     : endpoints.flatMap((each) => [...(all.later.get(each) ?? [])]);
   const title = 'Start the endpoint after the children that it uses';
-  if (!passed.some(isNeeding)) {
+  const needing = passed.find(isNeeding);
+  if (!needing) {
     if (isInList) return suggestFix(title, moveItemsAfter(file, list, endpoints, to));
     if (!endpoints.some((each) => all.optional.has(each))) return suggestFix(title, ...moveToEnd(file, list, endpoints, all.root));
   }
@@ -133,5 +133,6 @@ function suggestionsFor(
     if (indexes.includes(from + 1 + at) && isFree && !childrenOf(item).some(isNeeding)) moved.push(item);
   }
   const isWhole = own.every(({ sibling }) => moved.some((item) => childrenOf(item).includes(sibling)));
-  return isWhole ? suggestFix('Start the children that the endpoint uses first', moveItemsAfter(file, list, moved, from - 1)) : [];
+  if (isWhole) return suggestFix('Start the children that the endpoint uses first', moveItemsAfter(file, list, moved, from - 1));
+  return needing ? noEdit('This child may need the endpoint when it starts, so the endpoint cannot move after it.', needing) : [];
 }

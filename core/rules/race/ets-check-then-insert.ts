@@ -2,6 +2,7 @@ import { mayBeCallback } from '../../analysis/processes/entry-points';
 import { ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { noEdit } from '../../lint/edits/attempt';
 import { makesLineTooLong } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { wholeLines } from '../../lint/edits/lists';
@@ -25,6 +26,7 @@ export default {
   severity: 'info',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'Neither a retry with `:ets.insert_new` nor a lock is known to be safe with the work and the other writers of this row.',
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {
@@ -60,6 +62,7 @@ export default {
         message:
           'Check-then-act race: two processes can both read the old state of this row, and both claim it. Use `:ets.select_replace/2` and check that it returns 1.',
         related: [{ message: 'The old state is read here.', range: asked.range }],
+        whyNoEdit: () => noEdit('The claim needs a match specification for the old state, and a branch for the process that loses.'),
       });
     }
   },

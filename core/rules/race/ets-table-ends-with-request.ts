@@ -4,6 +4,7 @@ import { lastPart } from '../../analysis/sources/project-sources';
 import { lostUpdates } from '../../analysis/stores/lost-updates';
 import type { Code } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { etsAccessesIn, hasTableOption } from './analysis/stores';
 import { tableOwnerSuggestions } from './edits/table-owner';
@@ -14,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs exactly one `Application.start/2`, and a creation that it can repeat there with the same options and rows.',
   triggers: { words: ['named_table'] },
 
   *check(file, { project }) {
@@ -30,7 +32,7 @@ export default {
         about: name,
         ...(!accumulatesData(file) && { severity: 'info' as const }),
         message: `ETS table owned by a short-lived process: it is deleted when the ${lifetimeOf(first)} process that created it exits. Create it in \`Application.start/2\`.`,
-        suggestions: () => tableOwnerSuggestions(project.code, file, call, name),
+        ...offering(() => tableOwnerSuggestions(project.code, file, call, name)),
         related: [{ message: 'The call comes from here.', path: first.function.path, range: first.function.places.name }],
       };
     }

@@ -13,6 +13,7 @@ export default {
   summary: 'A process deletes all rows of a shared database table when it starts.',
   category: 'consistency',
   severity: 'info',
+  whyNoEdit: 'The code does not show which rows are stale, and deleting by node needs a column for it and stable node names.',
   triggers: {
     words: ['init', 'handle_continue', 'start'],
     when: ({ reaches }) => reaches([tableWipeSearch.word], { from: ['init', 'handle_continue', 'start'] }),

@@ -24,6 +24,7 @@ export default {
   summary: 'A cache is invalidated, or other processes are notified, before the database change is committed.',
   category: 'consistency',
   severity: 'warning',
+  whyNoEdit: 'Moving the call reorders side effects, and other code may depend on their order.',
   triggers: { words: ['Repo', 'Multi'], when: mayHavePreCommitEffect },
 
   *check(file, { project }) {

@@ -27,6 +27,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   reportsAtOrigin: true,
+  whyNoEdit: 'Sorting changes the order of generated ids and of `returning:`, and the rows may already arrive in order.',
   triggers: { words: ['insert_all'], pattern: /on_conflict/ },
 
   *check(file, { project }) {

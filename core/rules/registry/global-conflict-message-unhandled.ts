@@ -20,6 +20,7 @@ export default {
   summary: 'The loser of a `:global` name conflict keeps running: it does not handle the message of its resolver, or gets none.',
   category: 'partition-tolerance',
   severity: 'warning',
+  whyNoEdit: "Stopping the loser may not be enough: its supervisor may restart it, and its `terminate/2` may undo the winner's work.",
   triggers: { calls: [':global.register_name', ':global.re_register_name'] },
 
   *check(file, { project }) {

@@ -12,6 +12,7 @@ export default {
   designKind: 'leader',
   severity: 'info',
   yieldsTo: ['global-name-already-started'],
+  whyNoEdit: "Only you know which process should survive, and whether the loser's clean-up leaves the winner's data alone.",
   triggers: { words: ['global'], pattern: /:global\s*[.,]/ },
 
   *check(file) {

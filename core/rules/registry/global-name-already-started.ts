@@ -11,6 +11,7 @@ import { comesOnlyFrom } from '../../analysis/values/origins';
 import { collect, type FileFacts, firstFound, functionClauseOf, moduleOf } from '../../elixir/facts';
 import { calledName, type Expr, isAtom, labelOf, tupleItems } from '../../elixir/ir';
 import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSearchWords } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { hasUnreachableNode, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
@@ -49,6 +50,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a `start_link` whose result it can match on without changing other code.',
   triggers: {
     words: [...moduleSearchWords(clusterRegistryModules), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name', 'start_child'],
     pattern: /\bstart(?:_link|_monitor|_child|\()|child_spec|Supervisor/,
@@ -83,7 +85,7 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
       ...(start.name.made && { path: start.name.made.path }),
     },
   ];
-  const suggestions = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, project);
+  const standby = offering(() => standbySuggestions(file, start.clause.def.module, start.call, taken.at, project));
   const { condition, boot, startedLater } = project && everywhere ? startOfChild(project, everywhere) : {};
   let silencedBy = silencingReasonOf(file, start, project) ?? startedLater;
   if (everywhere) related.push({ message: startSiteMessage(condition, boot), range: everywhere.range, path: everywhere.path });
@@ -110,6 +112,7 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
         severity: isSupervised ? 'warning' : 'info',
         message: remotePidMessage,
         related,
+        whyNoEdit: leftToCallers,
       };
     }
     if (shared !== 'same') return undefined;
@@ -123,14 +126,14 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
   // Code that mentions the module without listing it as a child may start it on one node only.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
   const severity = severityOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
-  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: remotePidMessage, related, suggestions, silencedBy };
+  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: remotePidMessage, related, ...standby, silencedBy };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
     severity,
     message:
       'Global name conflict: on a second node, `{:already_started, pid}` fails the supervisor. If `init/1` is safe to run again, start a standby that monitors `pid`.',
     related,
-    suggestions,
+    ...standby,
     silencedBy,
     strict: condition === 'role',
   };
@@ -208,6 +211,7 @@ function* checkStartsCrashingOnTakenName(file: FileFacts, { project }: Context):
       range: call.callee,
       severity: 'info',
       message: 'Global name conflict: if any node runs this process, no clause matches `{:error, {:already_started, pid}}`. Use that pid.',
+      whyNoEdit: leftToCallers,
       related: [{ message: 'The caller crashes on this result.', path: crash.path, range: crash.range }],
       silencedBy: isComputed ? { message: 'The name may be generated for each start.', range: name.range } : undefined,
     };
@@ -235,6 +239,9 @@ function startSiteMessage(condition: StartCondition | undefined, boot: BootPath 
   return boot === 'boot' ? 'Every node starts it here.' : 'A supervisor starts it here.';
 }
 
+const leftToCallers = () =>
+  noEdit("The right change depends on what the callers do with the start's result, and on whether they can use another node's process.");
+
 const remotePidMessage =
   'Remote pid returned to a local supervisor: when this node shuts down, it stops the process on the other node. Do not return the existing pid as the child.';
 
@@ -243,12 +250,11 @@ function describeOnDemandConflict(
   { kind }: Pick<NameTakenResult, 'kind'>,
   { isTakenOver }: StartedChild,
   registry: string,
-): Pick<Finding, 'message' | 'severity'> {
-  // Only `info`: the right change depends on how the callers use the start's result.
-  const severity = 'info' as const;
-  if (kind === 'foreign') return { severity, message: remotePidMessage };
+): Pick<Finding, 'message' | 'severity' | 'whyNoEdit'> {
+  const common = { severity: 'info', whyNoEdit: leftToCallers } as const;
+  if (kind === 'foreign') return { ...common, message: remotePidMessage };
   const loser = `Restart loop after a name conflict: \`${registry}\` stops the duplicate, its restarts fail, and the supervisor exits.`;
-  return { severity, message: `${loser} ${isTakenOver ? 'Return `:ignore` if the name is taken.' : 'Use `restart: :temporary`.'}` };
+  return { ...common, message: `${loser} ${isTakenOver ? 'Return `:ignore` if the name is taken.' : 'Use `restart: :temporary`.'}` };
 }
 
 /** Reports child specs that pass a cluster-wide name: `{MyApp.Counter, name: {:global, :counter}}`. */
@@ -274,7 +280,7 @@ function* checkChildSpecsWithClusterName(file: FileFacts, project: ProjectFacts)
       // If no second node can join, merge the findings for all children into one.
       ...((runsSingleInstance(project) || hasUnreachableNode(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, condition),
-      suggestions: () => standbySuggestionsForChild(file, module.name, project),
+      ...offering(() => standbySuggestionsForChild(file, module.name, project)),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. If `init/1` is safe to rerun, add a standby.',
     };

@@ -1,6 +1,7 @@
 import { hasClauseForMessage } from '../../analysis/processes/received-messages';
 import { type FileFacts, type ModuleDef, onceFor, ownCallsTo } from '../../elixir/facts';
 import { restartsOnOtherNode } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { isInSingletonWrapper } from '../../project/single';
 import { namedStartsIn } from '../../project/usage/cluster-names';
@@ -15,6 +16,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a `start_link` whose result it can match on without changing other code.',
   triggers: { words: ['already_started'], pattern: /\b(?:global|via)\b/ },
 
   *check(file, { project }) {
@@ -33,7 +35,7 @@ export default {
         message:
           'Singleton without failover: when the node that runs it goes down, no other node starts it. Monitor the pid and retry, or use `Highlander`.',
         related: [{ message: 'This name is unique in the cluster.', range: start.name.at.range }],
-        suggestions: () => standbySuggestions(file, start.clause.def.module, start.call, ignored, project),
+        ...offering(() => standbySuggestions(file, start.clause.def.module, start.call, ignored, project)),
       };
     }
   },

@@ -20,6 +20,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs `{:ok, pid}` matched in the function that casts, since a new match would crash on `:already_started`.',
   triggers: { calls: startFunctions },
 
   *check(file, { project }) {

@@ -4,10 +4,11 @@ import { type FileFacts, parentOf } from '../../elixir/facts';
 import { children, type Expr, isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
+import { type Attempt, noEdit, offering } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
-import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { childrenIn, isSupervised } from '../../project/children';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
@@ -21,6 +22,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit changes only options and module names that are written out here.',
   triggers: { words: ['Horde'] },
 
   check: (file, context) => findingsForVersion(context.project, 'horde', findingsIn(file, context)),
@@ -58,13 +60,14 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
           severity: 'info',
           basis: unknownNameBasisOf(name, known, name in ignoredOptions),
           message: `Unsupported option: \`${start.module}\` ignores \`${name}\`. ${unread}`,
-          suggestions: () =>
+          ...offering(() =>
             ignoredOptionSuggestions(
               file,
               name,
               range,
               known.filter((each) => !given[each]),
             ),
+          ),
         };
     }
   }
@@ -77,8 +80,11 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 }
 
 /** Suggests removing or renaming an ignored option. `shutdown` and `restart` are kept, because they need to be moved elsewhere. */
-function ignoredOptionSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
-  if (name in ignoredOptions) return name === 'partitions' ? suggestFix('Remove partitions', removeItem(file.text, range)) : [];
+function ignoredOptionSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): Attempt {
+  if (name in ignoredOptions)
+    return name === 'partitions'
+      ? suggestFix('Remove partitions', removeItem(file.text, range))
+      : noEdit('This option must move elsewhere, and removing it would lose what it asks for.');
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
   return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }

@@ -9,6 +9,7 @@ export default {
   summary: 'A Horde registry or supervisor has no `members`, so it is local to its node.',
   category: 'consistency',
   severity: 'info',
+  whyNoEdit: 'With members, a node that starts second finds its names taken, so you must decide how those processes start.',
   triggers: { calls: ['Horde.Registry.*', 'Horde.DynamicSupervisor.*'] },
 
   *check(file, context) {

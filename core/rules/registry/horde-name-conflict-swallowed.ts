@@ -13,6 +13,7 @@ export default {
   category: 'partition-tolerance',
   designKind: 'entity',
   severity: 'warning',
+  whyNoEdit: "Stopping the loser may not be enough: its supervisor may restart it, and its `terminate/2` may undo the winner's work.",
   triggers: { words: ['trap_exit'], when: ({ text }, { code }) => text.includes('Horde') || code.mentions('Horde') },
 
   *check(file, { project }) {

@@ -17,6 +17,7 @@ export default {
   severity: 'info',
   strict: true,
   yieldsTo: ['election-without-quorum'],
+  whyNoEdit: 'Only you know what this process must do when the name is taken: stop, wait, or use the holder.',
   triggers: { calls: registerFunctions },
 
   *check(file, { project }) {

@@ -18,6 +18,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds `max_restarts` only to options that are written out as a keyword list.',
   triggers: { words: [singletonWrapper.module], pattern: /Supervisor/ },
 
   *check(file) {

@@ -15,6 +15,7 @@ export default {
   summary: 'A process does not handle the messages that Swarm sends to move or stop it.',
   category: 'partition-tolerance',
   severity: 'warning',
+  whyNoEdit: 'Only you know how to merge two states, and whether this one can move to another node.',
   triggers: { calls: swarmRegisterFunctions },
 
   *check(file, { project }) {

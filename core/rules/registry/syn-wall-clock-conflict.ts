@@ -23,6 +23,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'Only you know which process should survive a conflict, and how the other one must stop.',
   triggers: { words: ['syn', 'resolve_registry_conflict'] },
 
   *check(file, context) {

@@ -29,6 +29,7 @@ export default {
   summary: 'A process that is started on demand stops by itself, and a caller that has just found it crashes.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: 'The cure is a retry around the lookup and the call, and only you know whether the request is safe to send twice.',
   triggers: { calls: ['GenServer.call'], pattern: /\{:stop\b|already_started/ },
 
   *check(file, { project }) {

@@ -10,6 +10,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a plain `:erpc.call`, or a `case` on it with one clause for `{:badrpc, reason}`.',
   triggers: { calls: [':erpc.call'] },
 
   *check(file) {

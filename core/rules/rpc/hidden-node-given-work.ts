@@ -5,6 +5,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, calledName, containsAtom, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { argumentOf, functionsWhere, functionsWithEffect } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
+import { noEdit } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../lint/edits/code';
 import type { RelatedPlace, Rule, Suggestion } from '../../lint/rule';
@@ -18,6 +19,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit cannot tell whether this code asks for hidden nodes on purpose.',
   triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|:cluster\b/ },
 
   *check(file, { project }) {
@@ -46,6 +48,8 @@ export default {
         message:
           'Quantum can pick any visible node, including a connected `iex` session, where the job does not run. List the nodes in the run strategy.',
         suggestions: () => suggestExplicitNodes(file, job, project),
+        whyNoEdit: () =>
+          noEdit('The edit takes the nodes only from a configured list of `hosts`, since the job would never run with guessed names.'),
       };
   },
 } satisfies Rule;

@@ -30,6 +30,7 @@ export default {
   severity: 'info',
   strict: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a multicall that returns `{replies, bad_nodes}`, in a statement that matches or discards that pair.',
   triggers: { calls: multicalls },
 
   *check(file) {

@@ -15,6 +15,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds a timeout only to a plain call, without a comment in it.',
   triggers: { calls: ['GenServer.call'], words: ['timeout'], pattern: /:timeout\b/ },
 
   *check(file, { project }) {

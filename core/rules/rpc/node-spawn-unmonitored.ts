@@ -9,6 +9,7 @@ export default {
   category: 'availability',
   severity: 'info',
   strict: true,
+  whyNoEdit: 'Only you know what must happen when the work is lost: a retry, an error or nothing.',
   triggers: { calls: ['Node.spawn'] },
 
   *check(file) {

@@ -4,6 +4,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Capture, calledName, type Expr, type Fn, isAtom, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { queries } from '../../libraries/ra';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { isDependencyOlderThan } from '../../project/project';
 import { targetsLocalNode } from '../../project/usage/remote';
@@ -20,6 +21,7 @@ export default {
   category: 'correctness',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a function that makes one call with plain data, and has no other use.',
   triggers: { calls: [...remoteRunFunctions, ...supervisedTaskFunctions, ...queries] },
 
   *check(file, context) {
@@ -29,7 +31,7 @@ export default {
         message:
           'Anonymous function sent to another node: it fails with `:badfun` if the builds differ, as in a rolling deploy. Send module, function and arguments.',
         related: [{ message: 'The function is sent here.', range: call.callee }],
-        suggestions: () => mfaSuggestions(file, call, fn),
+        ...offering(() => mfaSuggestions(file, call, fn)),
       };
     }
     for (const call of callsTo(file, queries)) {

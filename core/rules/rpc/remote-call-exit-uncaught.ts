@@ -6,6 +6,7 @@ import { itemPickingFunctions } from '../../analysis/values/flow/containers';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, calledName, tupleItems } from '../../elixir/ir';
+import { noEdit } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { groupMemberFlow } from './analysis/found-processes';
@@ -17,6 +18,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: "No result for a failed call is known to suit this function's callers.",
   triggers: { calls: ['GenServer.call', 'Task.Supervisor.async'], pattern: /\bNode\.list\b|\bnodes\(|members\b|\bSupervisor\.async\b/ },
 
   *check(file, { project }) {
@@ -44,6 +46,7 @@ export default {
         range: call.callee,
         severity: 'warning',
         message: `Linked task on another node: if that node goes down, this process crashes in \`${waiter.callback}\`. Use \`async_nolink\` and \`Task.yield\`.`,
+        whyNoEdit: () => noEdit('Without the link, the code that awaits the task must handle its failure, and only you know how.'),
       };
     }
   },

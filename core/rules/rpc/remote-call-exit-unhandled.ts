@@ -17,6 +17,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: "No result for the other exits is known to suit this function's callers.",
   triggers: { words: ['noproc', 'nodedown'], pattern: /\bexit\b/ },
 
   *check(file, { project }) {

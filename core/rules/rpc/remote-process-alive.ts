@@ -18,6 +18,7 @@ import {
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
+import { offering } from '../../lint/edits/attempt';
 import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startSitesOfModule } from '../../project/sites';
@@ -46,6 +47,7 @@ export default {
   hasSuggestions: true,
 
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit covers only a plain call, whose pid it can pass to `node/1`.',
   triggers: { calls: [...localPidOnlyFunctions, terminateChildFunction] },
 
   *check(file, { project }) {
@@ -71,7 +73,7 @@ export default {
         // Only `info` for a pid from `$callers`: tasks are rarely started from another node.
         ...(source?.found === 'Process' && { severity: 'info' }),
         related: [evidence],
-        suggestions: () => runOnPidNodeSuggestions(file, use, [...reported.keys()], project),
+        ...offering(() => runOnPidNodeSuggestions(file, use, [...reported.keys()], project)),
       });
     }
     yield* reported.values();

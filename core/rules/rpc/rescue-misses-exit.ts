@@ -14,6 +14,7 @@ export default {
   severity: 'warning',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit changes only a `rescue` that is written in this function.',
   triggers: { words: ['rescue'], pattern: /(?:Gen|:gen_)\w{1,20}\.(?:call|stop)|Agent\.|Task\.await/ },
 
   *check(file) {

@@ -7,6 +7,7 @@ import { isResultUsed, isTruthTest } from '../../analysis/values/result-branches
 import { callsTo, type FileFacts, firstFound, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInRpcWrapper, targetsLocalNode } from '../../project/usage/remote';
 import { isOneOf } from '../../text/one-of';
@@ -31,6 +32,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: "No result for a failed call is known to suit the code that follows, and this function's callers.",
   triggers: { calls: triggers },
 
   *check(file, context) {
@@ -44,10 +46,11 @@ export default {
       const branching = outcomes[0]?.by;
       const check = enclosingRunnersOf(file, call).includes('rescue') ? call : outcomes.find(mayCheckFailure)?.by;
       yield {
-        suggestions: () =>
+        ...offering(() =>
           branching?.kind === 'case'
             ? badrpcClauseSuggestions(file, call, branching, context.project)
             : checkedCallSuggestions(file, call, context.project),
+        ),
         ...finding,
         ...(check && { silencedBy: { message: 'The result is checked here, or the error is rescued.', range: check.range } }),
       };
@@ -61,7 +64,7 @@ export default {
         message:
           'Unhandled `{:badrpc, reason}` in multicall results: a remote crash is returned among the replies and used as a value here. Check each reply for it.',
         related: [{ message: 'The result is used as a value here.', range: use.range }],
-        suggestions: () => multicallFilterSuggestions(file, use),
+        ...offering(() => multicallFilterSuggestions(file, use)),
       };
     }
   },
@@ -76,14 +79,14 @@ function laterMisuseFinding(file: FileFacts, call: Call, [first]: readonly Outco
   const related = [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }];
   if (effect === 'is truthy') return { ...truthinessFinding(file, call), related };
   const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
-  const suggestions = () => collectedResultFilterSuggestions(file, call, misuse);
-  return { range: call.range, message: `${failureMessagePrefix}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions };
+  const edits = offering(() => collectedResultFilterSuggestions(file, call, misuse));
+  return { range: call.range, message: `${failureMessagePrefix}, ${outcome}. Handle it first.`, severity: 'info', related, ...edits };
 }
 
 const truthinessFinding = (file: FileFacts, call: Call): Finding => ({
   range: call.range,
   message: `Unhandled RPC failure: a node that is down gives \`{:badrpc, reason}\`, which is truthy and counts as success here. ${callsRemotePredicate(call) ? 'Compare with `true`.' : 'Take a failure for `nil`.'}`,
-  suggestions: () => truthinessSuggestions(file, call),
+  ...offering(() => truthinessSuggestions(file, call)),
 });
 
 const isOperatorAccessOrLoop = (by: Expr): boolean =>

@@ -23,6 +23,7 @@ export default {
   summary: 'Nodes are called sequentially in a loop.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: 'A multicall changes the order of the calls and the shape of their results, and the code does not show whether order matters.',
   triggers: { calls: blockingRemoteFunctions },
 
   *check(file, { project }) {

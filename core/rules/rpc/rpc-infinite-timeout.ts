@@ -3,6 +3,7 @@ import { waitLimitOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { callsWithoutTimeout, isInRpcWrapper, isInteractive, noTimeoutFunctions, targetsLocalNode } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
@@ -16,6 +17,7 @@ export default {
   yieldsTo: ['rpc-in-loop'],
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit adds a timeout only to a plain call, without a comment in it.',
   triggers: { calls: [...noTimeoutFunctions, 'GenServer.call/3'] },
 
   *check(file, context) {
@@ -27,7 +29,7 @@ export default {
         range: call.callee,
         message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${describeBlockedCaller(file, call, context)} forever. ${advice}.`,
         ...callerDependentFields(file, call, context),
-        suggestions: () => timeoutSuggestions(file, call, context.project),
+        ...offering(() => timeoutSuggestions(file, call, context.project)),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
@@ -36,6 +38,7 @@ export default {
       yield {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${describeBlockedCaller(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
+        whyNoEdit: () => noEdit('`:infinity` was chosen here, and only you know how long the call may take.'),
         ...callerDependentFields(file, call, context),
       };
     }

@@ -16,6 +16,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a plain call of `stop` in a function of a module.',
   triggers: { calls: stopFunctions },
 
   *check(file) {

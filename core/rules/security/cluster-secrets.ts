@@ -1,6 +1,7 @@
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { manifestKindOf } from '../../project/manifests';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
@@ -8,7 +9,7 @@ import { cookieSetters, cookiesInCode, cookiesInManifests, isDevOrExampleConfig 
 import { isConditional, isOpenGossip } from './analysis/gossip';
 import { isLocalComposeCookie } from './analysis/local-compose';
 import { untrustedSource } from './analysis/untrusted';
-import { suggestCookieFromEnv } from './edits/cookie';
+import { cookieOfDeployment, suggestCookieFromEnv } from './edits/cookie';
 
 /** Functions whose arguments choose a node to connect to, or code to run there. */
 const remoteCallFunctions = [
@@ -23,6 +24,7 @@ export default {
   category: 'security',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit replaces a cookie only in the body of a function, where it can read the environment at run time.',
   triggers: {
     words: ['cookie', 'Gossip'],
     calls: [...cookieSetters, ...remoteCallFunctions],
@@ -36,7 +38,7 @@ export default {
       yield {
         range: cookie.range,
         message: cookieMessage,
-        suggestions: () => suggestCookieFromEnv(cookie, cookies, context.project),
+        ...offering(() => suggestCookieFromEnv(cookie, cookies, context.project)),
         // `RELEASE_COOKIE` can still override the cookie in `mix.exs`.
         ...(!cookie.setter && { severity: 'info' as const }),
       };
@@ -52,7 +54,7 @@ export default {
     // Only `info`: people who can read the repository usually cannot reach the distribution port.
     for (const { path, range, value } of cookiesInManifests(project)) {
       const strict = manifestKindOf(path) === 'yaml' && isLocalComposeCookie(path, project.textOf(path) ?? '', value);
-      yield { path, range, message: cookieMessage, severity: 'info', ...(strict && { strict }) };
+      yield { path, range, message: cookieMessage, severity: 'info', whyNoEdit: () => cookieOfDeployment, ...(strict && { strict }) };
     }
   },
 } satisfies Rule;
@@ -66,6 +68,8 @@ function* checkGossipSecret(file: FileFacts, context: Context, topology: Topolog
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and libcluster connects to the node that it names. Set `secret:` under `config:`.',
+    whyNoEdit: () =>
+      noEdit('Nodes with and without a secret do not find each other, so all of them must get it at once, from your deployment.'),
   };
 }
 
@@ -94,6 +98,7 @@ function* checkUntrustedArguments(file: FileFacts, call: Call, indices: readonly
     severity: 'error',
     ...(first.what === 'node' && first.source.found === 'datagram' && datagramDiscovery),
     related: [{ message: 'The untrusted value enters here.', range: first.source.at.range }],
+    whyNoEdit: () => noEdit('Only you know which nodes and functions may be chosen.'),
     silencedBy: allowListIn(functionClauseOf(file, call) ?? file, file),
   };
 }

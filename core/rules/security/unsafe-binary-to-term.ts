@@ -12,6 +12,7 @@ export default {
   category: 'security',
   severity: 'error',
   reportsAtOrigin: true,
+  whyNoEdit: 'Safe decoding rejects functions and unknown atoms, so senders and stored data may have to change first.',
   triggers: { calls: [':erlang.binary_to_term'] },
 
   *check(file, context) {

@@ -6,6 +6,7 @@ export default {
   category: 'correctness',
   severity: 'warning',
   strict: true,
+  whyNoEdit: 'Only the author of the comment knows its reason.',
   triggers: { words: ['netsplit'] },
   last: true,
 

@@ -12,6 +12,7 @@ export default {
   severity: 'info',
   fixable: 'safe',
   hasSuggestions: true,
+  whyNoEdit: 'Only the author of the comment knows what it was meant to suppress.',
   triggers: { words: ['netsplit'] },
   last: true,
 

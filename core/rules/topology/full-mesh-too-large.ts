@@ -19,6 +19,7 @@ export default {
   summary: 'More than 50 nodes in a full mesh.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: 'The cure is a matter of design: it changes how the nodes communicate, and depends on what they need from each other.',
   triggers: {
     words: ['Strategy'],
     manifestWords: ['replicas', 'minReplicas', 'maxReplicas', 'scale', 'count', 'min_machines_running', 'replicaCount', 'DesiredCount'],

@@ -16,6 +16,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   fixable: 'unsafe',
+  whyNoEdit: 'This list has other uses, which would get the local node too.',
   triggers: { calls: functionsWithEffect('lists nodes'), pattern: /Ring|:hash_ring/ },
 
   *check(file) {

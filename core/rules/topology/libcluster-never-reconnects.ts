@@ -5,6 +5,7 @@ import { textOf as knownText, lookUp, type Value } from '../../analysis/values/e
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Pair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
@@ -19,6 +20,7 @@ export default {
   severity: 'warning',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit adds `timeout:` only to options that are written out as a keyword list.',
   triggers: { words: ['Epmd', 'ErlangHosts'] },
 
   *check(file, context) {
@@ -82,7 +84,6 @@ function noReconnectFinding(file: FileFacts, topology: TopologyExpr, { project }
   const version = topology.strategyName === 'Cluster.Strategy.Epmd' ? versionOf(project, 'libcluster') : '3.3.3';
   const readsTimeout = version !== undefined && compareVersions(version, '3.3.3') >= 0;
   const fix = !readsTimeout ? undefined : addInterval(file, topology);
-  // An older libcluster ignores `timeout:`, so adding it would only hide the finding.
   const mayRead = readsTimeout || project?.dependencies.get('libcluster')?.locked === undefined;
   const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [finiteTimeoutEdit(file, topology)]);
   const label = { title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' };
@@ -93,6 +94,10 @@ function noReconnectFinding(file: FileFacts, topology: TopologyExpr, { project }
   return {
     range: strategy.value.range,
     message: `No reconnect after a netsplit: this libcluster strategy connects only once, at boot. ${advice}`,
-    ...(fix ? { fix } : { suggestions: () => suggestFix(label, ...edits) }),
+    ...(fix
+      ? { fix }
+      : offering(() =>
+          mayRead ? suggestFix(label, ...edits) : noEdit('The locked version of libcluster ignores `timeout:`, so upgrade it first.'),
+        )),
   };
 }

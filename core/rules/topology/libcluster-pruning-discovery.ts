@@ -13,6 +13,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   strict: true,
+  whyNoEdit: 'The cure keeps nodes connected that discovery has dropped, so you must decide how a node leaves the cluster.',
   triggers: { words: ['DNSPoll', 'DNS', 'DNSSRV'] },
 
   *check(file, { project }) {

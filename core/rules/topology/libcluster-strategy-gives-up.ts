@@ -15,6 +15,7 @@ import { isErrorPattern, listGivenTo } from '../../analysis/values/result-branch
 import { atomsIn, exprsIn, type FileFacts, type ModuleDef, moduleOf, ownCallsTo, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, type Clause, calledName, conditionOf, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { serviceClientModules } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { connectAllSuggestions, rescheduleSuggestions } from './edits/strategy';
@@ -27,6 +28,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs the list of all discovered nodes in the function that connects to them.',
   triggers: { words: ['connect_nodes', 'connect', 'connect_node'], pattern: /\bNode\b|connect_node|Cluster/ },
 
   *check(file, { project }) {
@@ -53,7 +55,7 @@ function* checkConnectsOnlyNewNodes(file: FileFacts, module: ModuleDef): Iterabl
   for (const use of [...ownCallsTo(file, connectCalls, module), ...captures]) {
     const nodes = use.kind === 'call' ? (iteratedCollectionOf(file, use.args.at(-1)) ?? use.args.at(-1)) : listGivenTo(file, use);
     if (!nodes || moduleOf(file, use) !== module || !holdsOnlyNewNodes(file, nodes)) continue;
-    yield { range: use.kind === 'call' ? use.callee : use.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
+    yield { range: use.kind === 'call' ? use.callee : use.range, message, ...offering(() => connectAllSuggestions(file, nodes)) };
   }
 }
 
@@ -95,6 +97,7 @@ function* checkUnhandledDiscoveryErrors(file: FileFacts, module: ModuleDef, proj
       range: call.callee,
       message:
         'Unhandled discovery error: it crashes the strategy, and repeated crashes stop `Cluster.Supervisor`. Log the error and retry on the next poll.',
+      whyNoEdit: () => noEdit('Only you know which nodes to keep while the discovery fails.'),
     };
   }
 }
@@ -133,7 +136,7 @@ function* checkPollStopsOnFailure(file: FileFacts, module: ModuleDef): Iterable<
         message:
           'Node discovery stops after one failure: no next poll is scheduled, so lost nodes never reconnect. Schedule the next poll in every branch.',
         related: [{ message: 'The next poll is scheduled only here.', range: call.callee }],
-        suggestions: () => rescheduleSuggestions(file, call, failed),
+        ...offering(() => rescheduleSuggestions(file, call, failed)),
       };
       break;
     }

@@ -25,6 +25,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   reportsAtOrigin: true,
+  whyNoEdit: 'The cure depends on when discovery connects the nodes, and on whether they have fixed names.',
   triggers: { words: ['Supervisor', 'config'], pattern: /\bSupervisor\.(?:start_link|init)\b|\bNode\.list\b|:erlang\.nodes\b/ },
 
   *check(file, { project }) {

@@ -8,7 +8,7 @@ import { problemsOf } from '../../../project/formation/formation';
 import type { ProjectFacts } from '../../../project/project';
 
 /** Builds a rule that reports the formation problems tagged with its id. With `manifestWords` it also reports in non-Elixir files. */
-export const formationRule = (rule: Pick<Rule, 'id' | 'summary' | 'triggers' | 'hasSuggestions'>): Rule => ({
+export const formationRule = (rule: Pick<Rule, 'id' | 'summary' | 'triggers' | 'hasSuggestions' | 'whyNoEdit'>): Rule => ({
   ...rule,
   category: 'availability',
   severity: 'warning',
@@ -19,12 +19,13 @@ export const formationRule = (rule: Pick<Rule, 'id' | 'summary' | 'triggers' | '
 /** Returns the findings in `file`, or those in non-Elixir files if `file` is omitted. */
 function formationFindings(rule: string, project: ProjectFacts | undefined, file?: FileFacts): readonly ProjectFinding[] {
   if (!project) return [];
-  return problemsOf(project, rule, file).map(({ fix, ...problem }) => ({
+  return problemsOf(project, rule, file).map(({ fix, whyNoFix, ...problem }) => ({
     ...problem.place,
     message: problem.message,
     // One deployment setting may break several topologies, so give their findings the same `cause`.
     ...(problem.others.length > 0 && { cause: `${problem.message} ${problem.others.map(({ path, range }) => `${path} ${range.start}`)}` }),
     ...(problem.others.length > 0 && { related: problem.others }),
+    ...(whyNoFix && { whyNoEdit: () => ({ message: whyNoFix }) }),
     ...(fix && { suggestions: () => suggestFix(fix.title, ...withoutOwnPath(problem.place.path, fix.edits)) }),
   }));
 }

@@ -6,6 +6,7 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, type Value } from '../../../analysis/values/evaluation/value';
 import { callsTo, collect, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../../elixir/facts';
 import { calledName, type Expr, isAlias, type Pair, tupleItems } from '../../../elixir/ir';
+import { noEdit } from '../../../lint/edits/attempt';
 import { insertAt } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import type { Finding } from '../../../lint/rule';
@@ -75,7 +76,11 @@ function* checkArgumentShape(file: FileFacts, argument: Expr): Iterable<Finding>
     if (listOf(value).items.some(isOption)) {
       const message =
         'Invalid `Cluster.Supervisor` argument: it takes no keyword list of options, and crashes at startup. Write `[topologies, [name: …]]`.';
-      yield { range: argument.range, message };
+      yield {
+        range: argument.range,
+        message,
+        whyNoEdit: () => noEdit('Only you know which of these entries are topologies, and which are options of the supervisor.'),
+      };
       return;
     }
     const title = 'Wrap the topologies in a list';

@@ -4,20 +4,20 @@ import { isOnlyUse } from '../../../analysis/values/bindings';
 import { directDefinitionsOf } from '../../../analysis/values/data-flow';
 import { exprsAt, exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { containsLabel, type Expr } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import { wrapArgumentInCall, wrapInCall } from '../../../lint/edits/pipes';
-import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import type { NodeNameShape, StringOrigin } from '../analysis/string-names';
 
 const title = 'Convert the node names to atoms';
 
-export function atomSuggestions(file: FileFacts, e: Expr, shape: NodeNameShape, { isMixed, source }: StringOrigin): readonly Suggestion[] {
+export function atomSuggestions(file: FileFacts, e: Expr, shape: NodeNameShape, { isMixed, source }: StringOrigin): Attempt {
   const literals = atomLiteralEdits(file, e);
   if (literals) return suggestFix(title, ...literals);
   const isCharlist = source?.path === file.path && exprsAt(file, source.range).some(makesCharlist);
-  if (isMixed || isCharlist) return [];
+  if (isMixed || isCharlist) return noEdit('The names may also be atoms or charlists, on which `String.to_atom/1` raises.', source);
   if (e.kind === 'capture')
     return suggestFix(title, replace(e.range, `&${e.qualifier ? `${textOf(file, e.qualifier)}.` : ''}${e.name}(String.to_atom(&1))`));
   if (shape === 'list' && isInCapture(file, e)) return [];

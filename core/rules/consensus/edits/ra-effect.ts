@@ -13,6 +13,7 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, tupleItems } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
@@ -25,7 +26,6 @@ import {
   writtenModuleOf,
 } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 
 /** A call in `apply/3` whose result is unused: either the side effect itself, or a call to a helper that performs it. */
@@ -37,7 +37,7 @@ interface SideEffectSite {
 }
 
 /** Suggests returning the calls as effects from every `apply/3` clause that runs them. Offered only if all can be converted. */
-export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
+export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Attempt {
   const edits: TextEdit[] = [];
   const helpers = new Set<FunctionDef>();
   for (const clause of findFunction(machine, 'apply', 3)?.clauses ?? []) {
@@ -49,12 +49,17 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
       if (run.length === 0) continue;
       const effect = run.every((each) => effectOf(file, clause, each)) && effectOf(file, clause, call);
       const statement = discardingStatement(file, call);
-      if (!effect || !statement) return [];
+      if (!effect) return noEdit('An effect runs later and on the leader only, so it is not known to do what this call does.', call);
+      if (!statement)
+        return noEdit("An effect has no result, so the edit needs this call as a statement of its own before the clause's result.", call);
       sites.push({ call, effect, statement });
       if (helper?.kind === 'defp') helpers.add(helper);
     }
     const returned = sites.length > 0 ? returnEffects(file, clause, sites) : [];
-    if (!returned) return [];
+    if (!returned)
+      return noEdit('This clause does not end in a tuple that is written out, to which the effect could be added.', {
+        range: clause.nameRange,
+      });
     edits.push(...returned);
   }
   // `:mod_call` needs an exported function.

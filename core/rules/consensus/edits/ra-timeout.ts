@@ -4,6 +4,7 @@ import { resultsOf } from '../../../analysis/values/data-flow';
 import { endsFunction, isLastStatement } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
@@ -30,10 +31,12 @@ export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonl
  * Suggests replacing `results`, the failures or retries in the timeout clause, with a timeout error. Not offered for `false`: callers would
  * treat the truthy error tuple as success.
  */
-export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Expr[]): readonly Suggestion[] {
+export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Expr[]): Attempt {
+  const refusal = results.find((result) => isAtom(result, 'false'));
+  if (refusal)
+    return noEdit('A boolean cannot say that the outcome is unknown, and callers would take an error tuple for `true`.', refusal);
   const edits = results.flatMap((result) => {
     const reason = tupleItems(result)[1];
-    if (isAtom(result, 'false')) return [];
     if (!leavesUnusedVariable(file, result))
       return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, unknownOutcome);
     return reason ? replaceCode(file, reason.range, `{:timeout, ${codeOf(file, reason.range)}}`) : [];

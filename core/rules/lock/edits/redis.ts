@@ -3,6 +3,7 @@
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { descendants, isVariable } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { appendItem, isSigil, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -34,13 +35,15 @@ export function setIfAbsentSuggestions(file: FileFacts, write: RedisCommand): re
  * Suggests releasing the lock with a compare-and-delete script. Empty if there is no token to compare: all holders store the same value, or
  * it is not in scope at the release.
  */
-export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): readonly Suggestion[] {
+export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): Attempt {
   const [[token], own, call] = [lock.rest, functionClauseOf(file, release.list), parentOf(file, release.list)];
-  if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0 || isSigil(file, release.list)) return [];
+  if (token?.kind !== 'variable') return noEdit('No variable holds a token for this lock, which its release could compare.', lock.list);
+  if (!own || !call || release.rest.length > 0 || isSigil(file, release.list))
+    return noEdit('The edit covers only a `DEL` of one key, written as a list in a function.');
   const isInScope =
     own === functionClauseOf(file, lock.list) ||
     own.clause.patterns.some((p) => [...descendants(p)].some((e) => isVariable(e, token.name)));
-  if (!isInScope) return [];
+  if (!isInScope) return noEdit('This token is not in scope where the lock is released.', token);
   const [statement, script] = [statementOf(file, call), freshName(file, call, 'delete_if_held')];
   const command = replace(release.list.range, `["EVAL", ${script}, 1, ${codeOf(file, release.key.range)}, ${token.name}]`);
   const code = elixir`

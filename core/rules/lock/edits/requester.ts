@@ -9,23 +9,29 @@ import { type Shape, shapesOverlap } from '../../../analysis/values/pattern-matc
 import { isSameCode } from '../../../analysis/values/same-code';
 import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, type Tuple, tupleItems } from '../../../elixir/ir';
+import { noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
-import type { Fix } from '../../../lint/rule';
+import type { Fix, NoEditReason } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
 /**
  * Rewrites the lock id `{a, b}` to `{{a, b}, self()}`, for a `trans` that is the only use of its resource. Another use could wait forever
  * for a lock that it shares today, or fail to release it. With limited retries, callers would start to see `:aborted`.
  */
-export function requesterFix(file: FileFacts, call: Call, pair: Tuple, project: ProjectFacts | undefined): Fix | undefined {
+export function requesterFix(file: FileFacts, call: Call, pair: Tuple, project: ProjectFacts | undefined): Fix | NoEditReason | undefined {
   const [id] = call.args;
   if (call.name !== 'trans' || call.args.length > 3 || (id !== pair && !isOnlyUse(file, id))) return undefined;
   const elsewhere = globalLockFunctions.flatMap((name) => project?.code.gatherCalling(name, locksIn) ?? []);
   const locks = [...locksIn(file), ...elsewhere.filter(({ path }) => path !== file.path)];
   const resource = resourceOf(file, pair);
-  if (locks.filter((lock) => shapesOverlap(lock.resource, resource)).length > 1) return undefined;
+  const sharing = locks.filter((lock) => shapesOverlap(lock.resource, resource));
+  const other = sharing.find(({ path, range }) => path !== file.path || range.start !== call.callee.start);
+  if (sharing.length > 1)
+    return noEdit('This call may use the same lock, and could wait forever or fail to release it after the edit.', other);
   const alike = pairsIn(file).filter((other) => other.pair !== pair && shapesOverlap(other.resource, resource));
-  if (alike.some((other) => isSameCode(other.pair, pair)) || mayNest(file, call, project)) return undefined;
+  const copy = alike.find((each) => isSameCode(each.pair, pair));
+  if (copy) return noEdit('The same lock id is built here, and would no longer exclude this caller after the edit.', copy.pair);
+  if (mayNest(file, call, project)) return noEdit('The work may take this lock again, and could then wait for itself forever.');
   return { title: 'Use self() as the requester', edits: [replace(pair.range, `{${textOf(file, pair.range)}, self()}`)] };
 }
 
@@ -41,7 +47,7 @@ function mayNest(file: FileFacts, call: Call, project: ProjectFacts | undefined)
 const globalLockFunctions = [':global.trans', ':global.set_lock', ':global.del_lock'];
 
 const locksIn = onceFor((file: FileFacts) =>
-  callsTo(file, globalLockFunctions).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) })),
+  callsTo(file, globalLockFunctions).map(({ args: [id], callee }) => ({ path: file.path, range: callee, resource: resourceOf(file, id) })),
 );
 
 /** Any pair may be a lock id that goes to a helper. */

@@ -7,6 +7,7 @@ import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -18,7 +19,7 @@ import type { Range } from '../../../text/positions';
 const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
 
 /** Suggests `majority: true` for all the tables in one edit, because the rule reports only a project's first table. */
-export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
+export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): Attempt {
   const edits = tables.flatMap((table) => {
     const [{ options }, off] = [table, optionOf(table, 'majority')];
     if (off) return replace(off.range, 'true');
@@ -29,10 +30,11 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   });
   // Tables may share a list of options.
   const majority = [...new Map(edits.map((edit) => [edit.range.start, edit])).values()];
-  // A node that boots alone is a majority of the visible nodes. With two replicas, one failure would stop all writes.
-  const isHarmful = (table: MnesiaTable): boolean =>
-    table.copies.some(({ value }) => unfilteredNodeListBehind(file, value)) || listedReplicasOf(file, table).length === 2;
-  if (majority.length === 0 || tables.some(isHarmful)) return [];
+  const visible = tables.flatMap(({ copies }) => copies).find(({ value }) => unfilteredNodeListBehind(file, value));
+  if (visible) return noEdit('The replicas are the visible nodes, so a node that boots alone would be a majority.', visible.value);
+  const pair = tables.find((table) => listedReplicasOf(file, table).length === 2);
+  if (pair) return noEdit('This table has two replicas, so with a majority one failure would stop all writes.', pair.copies[0]);
+  if (majority.length === 0) return [];
   const hasDirtyWrites = project.code.mayCall(':mnesia.dirty_write');
   const hasThreeReplicas = tables.every((table) => listedReplicasOf(file, table).length >= 3);
   const remaining = hasDirtyWrites
@@ -65,9 +67,10 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
  * Suggests stopping Mnesia while the schema is created. Moving the start call would not be enough: as a dependency, Mnesia starts before
  * the application.
  */
-export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): readonly Suggestion[] {
+export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): Attempt {
   const [starting, creating] = [statementOf(file, start), statementOf(file, create)];
-  if (!statementConsistsOf(creating, create)) return [];
+  if (!statementConsistsOf(creating, create))
+    return noEdit('The edit stops Mnesia only around a `create_schema` that is a statement of its own.', creating);
   const block = parentOf(file, creating);
   const siblings = block?.kind === 'block' ? block.body : [creating];
   const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && statementConsistsOf(starting, start);

@@ -15,6 +15,7 @@ import {
   tupleItems,
   type Variable,
 } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, insertAfter, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
@@ -126,20 +127,23 @@ function deriveNodedownClause(file: FileFacts, { clause, tuple }: EventPattern):
 }
 
 /** Suggests initializing the state from `Node.list`. `at` adds a node on `:nodeup`, and `start` is the empty collection in `init/1`. */
-export function suggestInitialNodeList(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
+export function suggestInitialNodeList(file: FileFacts, subscription: Call, at: Expr, start: Expr): Attempt {
   const clause = functionClauseOf(file, at)?.clause;
   const [, node] = tupleItems(clause?.patterns[0]);
-  if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))
-    return [];
+  if (!clause || node?.kind !== 'variable') return [];
+  if (clause.guard || resultsOf(clause.body).length > 1)
+    return noEdit('This clause may keep only some nodes, and `Node.list/0` would add them all.', clause.guard ?? clause.body);
+  if (!precedes(file, subscription, start))
+    return noEdit(
+      'This subscription is not known to run before the state is built, so a node that joins in between would be missed.',
+      subscription,
+    );
   if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];
   const type = keywordValue(subscription.args[1], 'node_type');
   const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
-  // The nodes that are already connected would miss whatever else the clause does for a node.
-  if (
-    statementsOf(clause.body)
-      .slice(0, -1)
-      .some((e) => e.kind !== 'call' || !/^(?:Logger|IO)$/.test(e.module ?? ''))
-  )
-    return [];
+  const work = statementsOf(clause.body)
+    .slice(0, -1)
+    .find((e) => e.kind !== 'call' || !/^(?:Logger|IO)$/.test(e.module ?? ''));
+  if (work) return noEdit('The nodes that are already connected would miss this step.', work);
   return suggestFix('Start with the connected nodes', replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
 }

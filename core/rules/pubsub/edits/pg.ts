@@ -5,6 +5,7 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
@@ -25,20 +26,19 @@ function startScopeEdit(file: FileFacts, project: ProjectFacts, scope?: string):
   return edit && withEditPath(file, edit.path ?? file.path, replace(edit.range, edit.newText));
 }
 
-export function startScopeSuggestions(file: FileFacts, project: ProjectFacts, scope?: string): readonly Suggestion[] {
-  return suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, startScopeEdit(file, project, scope));
+export function startScopeSuggestions(file: FileFacts, project: ProjectFacts, scope?: string): Attempt {
+  const edit = startScopeEdit(file, project, scope);
+  if (!edit) return noEdit("Netsplit finds no list of children in the application's `start/2`, to which it could add the scope.");
+  return suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, edit);
 }
 
 /**
  * Suggests migrating all the file's `:pg2` calls to `:pg` at once. Pass the project as `unstarted` if it does not start the default scope.
  */
-export function pg2MigrationSuggestions(
-  file: FileFacts,
-  calls: readonly Call[],
-  unstarted: ProjectFacts | undefined,
-): readonly Suggestion[] {
+export function pg2MigrationSuggestions(file: FileFacts, calls: readonly Call[], unstarted: ProjectFacts | undefined): Attempt {
   const edits = calls.map((call) => pg2ToPgEdit(file, call));
-  if (!edits.every((edit) => edit !== undefined)) return [];
+  const unmatched = calls.find((_, at) => !edits[at]);
+  if (unmatched) return noEdit('The edit must move all calls of this file to `:pg`, which has no equivalent for this one.', unmatched);
   const scope = unstarted && startScopeEdit(file, unstarted);
   const label = scope
     ? { title: 'Use :pg, and start its default scope' }

@@ -5,6 +5,7 @@ import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evalu
 import { statementOf } from '../../../analysis/values/result-branches';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr, List } from '../../../elixir/ir';
+import { noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, indented, losesComment } from '../../../lint/edits/code';
 import { childListsIn } from '../../../project/start-order';
@@ -16,8 +17,10 @@ export function listAround(file: FileFacts, [first, ...others]: readonly Range[]
   return lists.find((list) => others.every((range) => contains(list.range, range)));
 }
 
-/** Whether the list's supervisor uses `:rest_for_one`, where the order also decides which children restart together. */
-const isRestForOneList = (file: FileFacts, list: Range): boolean =>
+export const orderDecidesRestarts = noEdit('Under `:rest_for_one`, the order of the children also decides which of them restart together.');
+
+/** Whether the list's supervisor uses `:rest_for_one`. */
+export const isRestForOneList = (file: FileFacts, list: Range): boolean =>
   childListsIn(file).some(({ root, later }) => {
     const call = parentOf(file, root);
     const strategy = call?.kind === 'call' ? constantOf(file, optionsIn(file, call.args[1]).get('strategy')) : undefined;

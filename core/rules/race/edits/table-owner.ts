@@ -8,9 +8,9 @@ import { isLogging } from '../../../analysis/values/logging';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, withEditPath } from '../../../lint/edits/code';
-import type { Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
@@ -22,17 +22,21 @@ const createTablePlaceholder = 'create_table()';
  * Suggests creating the table at application start. Empty if the table is not public, if the application is unknown, or if the table counts
  * towards a limit that would then never be reset.
  */
-export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
+export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): Attempt {
   const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
   const [start, other] = code
     .gather(['Application', 'start'], applicationStartEditsIn)
     .filter(({ path }) => path.startsWith(`${root}lib/`));
   const def = functionClauseOf(file, creation)?.def;
   const options = creation.args[1];
-  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || hasLimitWithoutReset(file)) return [];
+  if (!start || other || !def || !options) return [];
+  if (!hasTableOption(file, creation, 'public'))
+    return noEdit('The table is not public, so requests could no longer write to it under another owner.', options);
+  if (hasLimitWithoutReset(file))
+    return noEdit('Only the loss of the table resets the counts that are compared with a limit, so they would grow forever.');
   const isLiteral = [...descendants(options)].every(({ kind }) => isOneOf(kind, 'list', 'pair', 'tuple', 'atom', 'integer'));
-  // The original `:ets.new` remains, so it must already cope with an existing table.
-  if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
+  if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try'))
+    return noEdit('This call would remain, and raises if the table exists.', creation);
   const [own, second] = def.clauses;
   const isSetup = (def.kind === 'def' || !own?.oneLine) && !second && def.minArity === 0 && onlyEnsuresTable(code, file, def);
   // Code after the original `:ets.new`, such as inserting initial rows, would no longer run.

@@ -23,18 +23,20 @@ import {
 import { countSteps } from '../../../elixir/step-budget';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
+import type { Place } from '../../../text/positions';
 
 /**
- * Whether all the code that a start runs is known to leave shared state alone: the function around `start`, `init/1`,
+ * Finds code that may change shared state, among all that a start runs: the function around `start`, `init/1`,
  * `handle_continue/2`, and the handlers of the messages that these send to the process. Code that the project does not define counts as a
  * change, unless it is known to compute, read or subscribe.
  */
-export function isRepeatableStart(code: Code, file: FileFacts, start: Call): boolean {
+export function unrepeatablePartOf(code: Code, file: FileFacts, start: Call): Place | undefined {
   const [own, first] = [functionClauseOf(file, start), start.args[0] && definitionOf(file, start.args[0])];
   const isServer = calledName(start) === 'GenServer.start_link' && first?.kind === 'alias';
   const isAgent = calledName(start) === 'Agent.start_link' && isOneOf(first?.kind, 'fn', 'capture');
   const server = isServer ? moduleWithFile(code, file, first.name) : undefined;
-  if (!own || !(server || isAgent) || server?.module.uses.some(({ module }) => module !== 'GenServer')) return false;
+  if (!own || !(server || isAgent) || server?.module.uses.some(({ module }) => module !== 'GenServer'))
+    return { path: file.path, range: start.range };
 
   const pending = new Map<Expr, FileFacts>([[own.clause.body, file]]);
   const follow = (bodies: readonly ExprInFile[]): void => {
@@ -47,15 +49,15 @@ export function isRepeatableStart(code: Code, file: FileFacts, start: Call): boo
       const message = messageToSelfIn(home, e);
       if (message) {
         if (server) follow(oneTimeHandlersOf(server.file, server.module, message.tag).map((handler) => [handler, server.file]));
-      } else if (e.kind === 'apply') return false;
+      } else if (e.kind === 'apply') return { path: home.path, range: e.range };
       else if ((e.kind === 'call' || e.kind === 'capture') && e !== start && !leavesSharedStateAlone(e)) {
         const bodies = bodiesCalledBy(code, home, e);
-        if (bodies.length === 0) return false;
+        if (bodies.length === 0) return { path: home.path, range: e.range };
         follow(bodies);
       }
     }
   }
-  return true;
+  return undefined;
 }
 
 const startCallbacksOf = (module: ModuleDef): readonly Expr[] =>

@@ -6,16 +6,16 @@ import { codeAround } from '../../../analysis/summaries/project-code';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
 import { type Call, type Clause, calledName, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { type Attempt, isReason, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOnCallCode, removeStatement, restOfBlock } from '../../../lint/edits/statements';
-import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { isRepeatableStart } from '../analysis/repeated-start';
+import { unrepeatablePartOf } from '../analysis/repeated-start';
 import { startsWithGivenName } from '../analysis/supervised-starts';
 import { isRestartedWithinLimit } from '../analysis/takeover-restarts';
 
@@ -23,7 +23,7 @@ type Edits = readonly (TextEdit | undefined)[];
 
 /**
  * Suggests that `start_link`, when the name is taken, starts a task that exits when the name's owner does. The supervisor then calls
- * `start_link` again. Empty unless the code shows that it does so, and that a second start is harmless.
+ * `start_link` again. Offered only if the code shows that it does so, and that a second start is harmless.
  * `result` is the expression currently returned for a taken name: the start call itself, or a clause's last expression.
  */
 export function standbySuggestions(
@@ -32,8 +32,17 @@ export function standbySuggestions(
   start: Call,
   result: Expr,
   project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  if (!project || !isRepeatableStart(codeAround(file, project), file, start) || !isRestartedWithinLimit(file, module, project)) return [];
+): Attempt {
+  const unrepeatable = project && unrepeatablePartOf(codeAround(file, project), file, start);
+  if (unrepeatable)
+    return noEdit(
+      'A takeover would run this again on a node that is already up, and it is not known to leave shared state alone.',
+      unrepeatable,
+    );
+  if (!project || !isRestartedWithinLimit(file, module, project))
+    return noEdit(
+      'A standby must be started only by supervisors that restart it within their `max_restarts`, and the code does not show that.',
+    );
   const name = freshName(file, start, 'stand_by');
   const helper = elixir`
     # Exits after the running process does, so the supervisor calls start_link again and one node
@@ -97,11 +106,12 @@ function addClauseForStart(file: FileFacts, start: Call, clause: string): TextEd
 }
 
 /** Suggests the standby in another module, whose `start_link` passes on the name that a child spec in `from` gives it. */
-export function standbySuggestionsForChild(from: FileFacts, child: string, project: ProjectFacts): readonly Suggestion[] {
+export function standbySuggestionsForChild(from: FileFacts, child: string, project: ProjectFacts): Attempt {
   const home = moduleWithFile(project.code, from, child);
   const [start, other] = home ? startsWithGivenName(home.file, home.module) : [];
   if (!home || !start || other) return [];
-  return standbySuggestions(home.file, home.module, start, start, project).flatMap((standby) =>
-    suggestTemplate(standby, ...standby.edits.map((edit) => withEditPath(from, home.file.path, edit))),
-  );
+  const attempt = standbySuggestions(home.file, home.module, start, start, project);
+  return isReason(attempt)
+    ? attempt
+    : attempt.flatMap((standby) => suggestTemplate(standby, ...standby.edits.map((edit) => withEditPath(from, home.file.path, edit))));
 }

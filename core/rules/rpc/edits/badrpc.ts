@@ -17,6 +17,7 @@ import {
   tagOf,
   tupleItems,
 } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
@@ -65,11 +66,11 @@ function suggestBadrpcClause(
  * Suggests a `{:badrpc, _}` clause for a `case`. If the function returns no errors, the new clause copies the constant result of the "not
  * found" clause.
  */
-export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: Case, project?: ProjectFacts): readonly Suggestion[] {
+export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: Case, project?: ProjectFacts): Attempt {
   const reason = freshName(file, call, 'reason');
   const miss = branching.clauses.find(({ patterns }) => /^(?:error|nil|undefined|not_found)$/.test(atomOrTagOf(patterns[0]) ?? ''));
-  // A clause that raises for an error shows that the caller must not go on.
-  if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e)))) return [];
+  if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e))))
+    return noEdit('This clause raises for an error, so the caller may not be meant to go on after a failed call either.', miss);
   const isLast = isLastStatement(file, branching);
   const own =
     failureBranchForNewClause(file, branching, reason, project) ??
@@ -81,9 +82,10 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
 }
 
 /** Suggests wrapping the call in a `case`, so that the rest of the block runs only on success. */
-export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): Attempt {
   const [statement, reason] = [statementOf(file, call), freshName(file, call, 'reason')];
-  if (!canHoistCall(file, call, statement)) return [];
+  if (!canHoistCall(file, call, statement))
+    return noEdit('The edit cannot move the call out of this pipe, condition or clause into a `case` of its own.', statement);
   // A final `:ok = call` is an assertion that the code after the loop relies on, so a failed node must not be skipped.
   const isAssertion =
     statement.kind === 'match' && !containsKind(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
@@ -155,9 +157,10 @@ export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil'
 const skipFailedNodesLabel = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
 
 /** Drops the failures from the collected results before they are used. */
-export function collectedResultFilterSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): readonly Suggestion[] {
+export function collectedResultFilterSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): Attempt {
   if (!over && calledName(by) === 'Enum.flat_map') return fallbackSuggestions(file, call, '[]');
-  if (!over || over.layers.some((layer) => !/^\d/.test(layer)) || isInCapture(file, over.call)) return [];
+  if (!over || over.layers.some((layer) => !/^\d/.test(layer)) || isInCapture(file, over.call))
+    return noEdit('The edit can leave out failures only from a list of plain results or tuples, just before it is used.', by);
   const pattern = over.layers.reduceRight((inside, layer) => {
     const [index, length = 0] = layer.split(/[/:]/).map(Number);
     return `{${Array.from({ length }, (_, at) => (at === index ? inside : '_')).join(', ')}}`;
@@ -169,9 +172,10 @@ export function collectedResultFilterSuggestions(file: FileFacts, call: Call, { 
  * Suggests filtering failures out of `:rpc.multicall` results. Only for `sum`, `concat` and `join`: a use that needs at least one result
  * could still crash.
  */
-export function multicallFilterSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
+export function multicallFilterSuggestions(file: FileFacts, use: Expr): Attempt {
   const by = parentOf(file, use);
-  if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
+  if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by))
+    return noEdit('This use may need a reply from each node, so failures cannot just be left out.', use);
   return suggestTemplate(skipFailedNodesLabel, wrapArgumentInCall(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
 }
 

@@ -6,6 +6,7 @@ import { statementOf, statementsAfter } from '../../../analysis/values/result-br
 import { declarationsIn, isRequired } from '../../../elixir/declarations';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn, soleStatementOf } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
@@ -37,10 +38,11 @@ interface NamedFunction {
  * Suggests replacing `sent` with module, function and arguments. `sent` is an argument of `call`, or the first argument of a remote
  * `apply`.
  */
-export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonly Suggestion[] {
+export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): Attempt {
   const named = toNamedFunction(file, sent);
-  // A new public function does not exist on the nodes that still run the previous release.
-  if (named?.title !== sendByNameTitle) return [];
+  if (!named) return [];
+  if (named.title !== sendByNameTitle)
+    return noEdit('This needs a new public function, which the nodes that still run the previous release would lack.');
   const list = parentOf(file, sent);
   const isApplied = list?.kind === 'list';
   const given = isApplied ? list.items[1] : undefined;

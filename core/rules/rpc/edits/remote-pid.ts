@@ -4,6 +4,7 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, findFunction, functionClauseOf, isInCapture, moduleOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, isAtom } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -23,8 +24,10 @@ export function runOnPidNodeSuggestions(
   use: Call | Capture,
   reported: readonly (Call | Capture)[],
   project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  if (use.name === 'register' || (use.kind === 'call' && use.applied)) return [];
+): Attempt {
+  if (use.name === 'register')
+    return noEdit('A name is local to one node, so only you know what must happen for a process of another node.');
+  if (use.kind === 'call' && use.applied) return [];
   if (use.name === 'terminate_child') return use.kind === 'call' ? suggestTerminateOnPidNode(file, use) : [];
   const arity = arityOf(use);
   const isAlike = (other: Call | Capture): boolean =>

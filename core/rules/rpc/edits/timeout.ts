@@ -8,24 +8,31 @@ import { resultOccurrencesOf, usesOfValue } from '../../../analysis/values/resul
 import { enclosing, type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, isAtom, labelOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { appendArgument } from '../../../lint/edits/basic';
 import { spliceArguments, suggestTemplate } from '../../../lint/edits/code';
 import { defaultTimeout, placeholderValue } from '../../../lint/edits/settings';
-import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { hasOptionsWithoutTimeout } from '../../../project/usage/remote';
+import type { Place } from '../../../text/positions';
 import { contains } from '../../../text/positions';
 import { isRaiseVisible, isResultVisible } from './visible-failure';
 
-export function timeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
-  // Neither `multi_call/2` nor a call that ends in its options takes one more argument.
-  if (hasOptionsWithoutTimeout(file, call) || (call.name === 'multi_call' && call.args.length === 2)) return [];
-  if (hasDynamicRemoteFunction(call) || mayWaitLonger(file, call)) return [];
+export function timeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): Attempt {
+  if (hasOptionsWithoutTimeout(file, call) || (call.name === 'multi_call' && call.args.length === 2))
+    return noEdit('This form of the call takes no timeout as one more argument.');
+  if (hasDynamicRemoteFunction(call)) return noEdit('The caller chooses the remote function, so no single timeout fits.', call.args.at(-2));
+  if (mayWaitLonger(file, call))
+    return noEdit('The remote work seems to have a timeout of its own, which another one could cut short.', call.args.at(-1));
   const { failures, badrpc } = libraryFunctionOf(call) ?? {};
-  if (badrpc && mayMisreadTimeout(file, call)) return [];
-  const scope = { code: codeAround(file, project), file };
+  const misreading = badrpc ? useThatMayMisreadTimeout(file, call) : undefined;
+  if (misreading)
+    return noEdit('This could take `{:badrpc, :timeout}` for data, or for a dead process, so handle that failure first.', misreading);
+  const reached: Place[] = [];
+  const scope = { code: codeAround(file, project), file, reach: (place: Place) => void reached.push(place) };
   const failure = failures ?? (badrpc ? ['badrpc', 'timeout'] : undefined);
-  if (!(failure ? isResultVisible(scope, call, failure) : isRaiseVisible(scope, call, ['erpc', 'timeout']))) return [];
+  if (!(failure ? isResultVisible(scope, call, failure) : isRaiseVisible(scope, call, ['erpc', 'timeout'])))
+    return noEdit('A timeout could be dropped here, or taken for a success, so handle that failure first.', reached.at(-1));
   // A large number under any key may still be a duration, so the template then guesses no timeout.
   const { code, request } = hasPartInWork(call, (e) => isLongNumber(file, e))
     ? placeholderValue(file, project, 'rpc_timeout', 'a timeout in milliseconds that is longer than the remote work')
@@ -35,15 +42,16 @@ export function timeoutSuggestions(file: FileFacts, call: Call, project: Project
   return suggestTemplate({ title: 'Add a timeout', caveat: request + outcome }, added);
 }
 
-/** Whether `{:badrpc, :timeout}` could count as a dead process, or reach a function as data, even if it is also reported. */
-function mayMisreadTimeout(file: FileFacts, call: Call): boolean {
+/** Finds where `{:badrpc, :timeout}` could count as a dead process, or reach a function as data, even if it is also reported. */
+function useThatMayMisreadTimeout(file: FileFacts, call: Call): Expr | undefined {
   const uses = usesOfValue(file, call);
   const name = call.args.at(-2);
-  if (name?.kind === 'atom' && name.value.includes('alive')) return uses.some(({ kind }) => kind !== 'returned');
+  if (name?.kind === 'atom' && name.value.includes('alive')) return uses.some(({ kind }) => kind !== 'returned') ? call : undefined;
   const takesData = (by: Expr): boolean =>
     by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !exprsRunBy(file, [by]).some((e) => isAtom(e, 'badrpc'));
-  const isTaken = (e: Expr): boolean => usesOfValue(file, e).some((use) => use.kind === 'operand' && takesData(use.by));
-  return !uses.some(({ kind }) => kind === 'matched') && [...holdersOf(file, call)].some(isTaken);
+  if (uses.some(({ kind }) => kind === 'matched')) return undefined;
+  const users = [...holdersOf(file, call)].flatMap((e) => usesOfValue(file, e)).flatMap((use) => (use.kind === 'operand' ? use.by : []));
+  return users.find(takesData);
 }
 
 /** The call, and each tuple, list or map that holds its result at any depth. */

@@ -12,6 +12,7 @@ import { immediateUseOf, usesOfValue } from '../../../analysis/values/result-bra
 import { ancestorPairsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Clause, calledName, type Expr, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
+import type { Place } from '../../../text/positions';
 import { contains } from '../../../text/positions';
 import { continuesAfter } from './failure-flow';
 
@@ -20,6 +21,8 @@ interface FailureScope {
   readonly code: Code;
   readonly file: FileFacts;
   readonly hops?: number;
+  /** Called with each place that the failure reaches. If it is not visible, the last one is where it may be lost. */
+  reach(place: Place): void;
 }
 
 /** A value that reports a failure: a tuple such as `{:badrpc, :timeout}`, `{replies, bad_nodes}`, or a collection that holds one. */
@@ -40,6 +43,7 @@ export function isRaiseVisible(scope: FailureScope, e: Expr, reason?: Shape): bo
 export function isResultVisible(scope: FailureScope, e: Expr, failure: FailureValue): boolean {
   countSteps();
   const { file } = scope;
+  scope.reach({ path: file.path, range: e.range });
   const parent = parentOf(file, e);
   if (parent?.kind === 'try' && parent.body === e && parent.otherwise.length > 0)
     return isMatchVisible(scope, parent, parent.otherwise, failure);
@@ -91,11 +95,12 @@ function isMappedVisibly(scope: FailureScope, fn: Expr): boolean {
 }
 
 /** A failure that has passed through `maxCallDepth` callers counts as returned or raised. */
-function holdsInCallers({ code, file, hops = 0 }: FailureScope, e: Expr, holds: (caller: FailureScope, use: Expr) => boolean): boolean {
+function holdsInCallers(scope: FailureScope, e: Expr, holds: (caller: FailureScope, use: Expr) => boolean): boolean {
+  const { code, file, hops = 0 } = scope;
   countSteps();
   const def = functionClauseOf(file, e)?.def;
   if (!def || hops === maxCallDepth) return true;
-  return referencesTo(code, file, def).every(([use, home]) => holds({ code, file: home, hops: hops + 1 }, use));
+  return referencesTo(code, file, def).every(([use, home]) => holds({ ...scope, file: home, hops: hops + 1 }, use));
 }
 
 function mayAccept(clause: Pick<Clause, 'patterns' | 'guard'>, failure: FailureValue): boolean {
@@ -130,6 +135,7 @@ function areBadNodesVisible(scope: FailureScope, pattern: Expr | undefined): boo
  */
 function handlesAsFailure(scope: FailureScope, branching: Expr, { patterns, body }: Pick<Clause, 'patterns' | 'body'>): boolean {
   const { file } = scope;
+  scope.reach({ path: file.path, range: (patterns[0] ?? body).range });
   const results = resultsOf(body).filter((e) => !alwaysAborts(e) && calledName(e) !== 'Kernel.reraise');
   if (results.length === 0) return true;
   if (continuesAfter(file, branching)) return false;
@@ -144,6 +150,7 @@ function handlesAsFailure(scope: FailureScope, branching: Expr, { patterns, body
 
 /** Whether neither the function nor its callers discard the value. */
 function isKept(scope: FailureScope, e: Expr): boolean {
+  scope.reach({ path: scope.file.path, range: e.range });
   const fn = e.kind === 'capture' ? e : enclosing(scope.file, e, 'fn');
   if (fn) return isMappedVisibly(scope, fn);
   return usesOfValue(scope.file, e).some(({ kind }) => (kind === 'returned' ? holdsInCallers(scope, e, isKept) : kind !== 'unused'));

@@ -4,24 +4,28 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { ancestorPairsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { suggestTemplate } from '../../../lint/edits/code';
 import { removeLines, withoutOwnPath } from '../../../lint/edits/lists';
-import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type Place, type TextEdit } from '../../../text/positions';
 import { type Cookie, cookiesInCode, isDevOrExampleConfig, mayRunWithoutDistribution, mentionsOf } from '../analysis/cookies';
 
 type Edits = readonly (TextEdit | undefined)[];
 
+export const cookieOfDeployment = noEdit('The cookie must move to a secret of your deployment, and change on all nodes at once.');
+
 /**
  * Replaces all occurrences of the cookie at once, because nodes with different cookies reject each other. Not offered if one would be
  * missed, or if another project in the repository may share the cluster. `beside` lists the cookies in the same Elixir file.
  */
-export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (!cookie.setter || project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
-  // A program that needs no cookie would no longer start without one.
-  if (project && mayRunWithoutDistribution(project)) return [];
+export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): Attempt {
+  if (!cookie.setter) return cookieOfDeployment;
+  if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix)))
+    return noEdit('Another project of this repository may share the cluster, and would keep the old cookie.');
+  if (project && mayRunWithoutDistribution(project))
+    return noEdit('The program may run without distribution, and would then no longer start without a cookie.');
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
   // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);
@@ -32,7 +36,8 @@ export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], 
     replaceCookieInCall(file, call, variable).map((edit) => edit && { ...edit, path: file.path }),
   );
   const isEdited = ({ path, range }: Place): boolean => edits.some((edit) => edit?.path === path && contains(edit.range, range));
-  if (project && !mentionsOf(cookie.value, project).every(isEdited)) return [];
+  const kept = project && mentionsOf(cookie.value, project).find((place) => !isEdited(place));
+  if (kept) return noEdit('The edit cannot replace the cookie here, and nodes with different cookies reject each other.', kept);
   const distinct = new Map(edits.map((edit) => [`${edit?.path} ${edit?.range.start}`, edit]));
   const others = project?.neighbours.length ? ' Change it in the other projects of this repository too, if they have it.' : '';
   return suggestTemplate(
