@@ -156,7 +156,8 @@ function withUnexpandedEdits({ rule, asWritten }: RuleRun, finding: Finding): Fi
   const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
   const { fix: _, ...rest } = finding;
   const fix = rule.fixable && builder().fix;
-  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [], whyNoEdit: () => builder().whyNoEdit?.() };
+  const why = (rule.fixable || rule.hasSuggestions) && { whyNoEdit: () => builder().whyNoEdit?.() };
+  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [], ...why };
 }
 
 /** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */

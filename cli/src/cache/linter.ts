@@ -2,14 +2,13 @@
 
 import type { CacheSlot } from '../../../core/analysis/sources/source-file';
 import { firstFound } from '../../../core/elixir/facts';
-import { editKindsOf } from '../../../core/lint/explain';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { rules as allRules } from '../../../core/rules/index';
 import type { ReadProblem } from '../../../core/text/problem';
 import { digestOf } from '../../../host/cache/digest';
 import { fromStoredResult, type StoredResult, toStoredResult } from '../../../host/cache/findings';
-import type { FileJob, FileLinter, LintJob } from '../lint/file-linter';
+import { type FileJob, type FileLinter, type LintJob, mayHaveEdits } from '../lint/file-linter';
 import type { Cache } from './index';
 
 interface StoredFindings extends StoredResult {
@@ -48,10 +47,6 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const findingsSlot = (job: LintJob, kind: FindingsKind): CacheSlot =>
     slotOf(job, kind, [job.settings.identity(), rulesKey, ...job.candidates.map(({ id }) => id)].join());
 
-  /** A finding may also take the suggestions of its duplicates. */
-  const mayHaveEdits = ({ rule, duplicates }: StoredResult['findings'][number]): boolean =>
-    duplicates !== undefined || editKindsOf(byId.get(rule) as Rule).length > 0;
-
   /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
   function findingsFor(job: LintJob): StoredFindings | undefined {
     if (job.previous) return undefined;
@@ -60,7 +55,9 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
     if (own?.widths === widthsOf(job)) return own;
     // The kinds differ only in the edits of the findings, so a result whose findings cannot have any serves every format.
     const other = own ?? (hasAllRules ? firstFound(kindsOfAllRules, find) : undefined);
-    return ignoresEdits || !other?.findings.some(mayHaveEdits) ? other : undefined;
+    return ignoresEdits || !other?.findings.some((stored) => mayHaveEdits({ ...stored, rule: byId.get(stored.rule) as Rule }))
+      ? other
+      : undefined;
   }
 
   return {

@@ -1,5 +1,7 @@
 /** The steps of linting one file. Their results are plain data without IR, so each can be cached. */
-import type { LintResult } from '../../../core/lint/linter';
+import { editKindsOf } from '../../../core/lint/explain';
+import type { LintFinding, LintResult } from '../../../core/lint/linter';
+import { noEditReasonOf } from '../../../core/lint/no-edit';
 import type { Rule } from '../../../core/lint/rule';
 import type { ProjectFacts } from '../../../core/project/project';
 import type { ReadProblem } from '../../../core/text/problem';
@@ -49,6 +51,10 @@ export function createFileLinter(linter: Linter): FileLinter {
   };
 }
 
+/** A finding may also take the suggestions of its duplicates. */
+export const mayHaveEdits = ({ rule, duplicates }: Pick<LintFinding, 'rule' | 'duplicates'>): boolean =>
+  duplicates !== undefined || editKindsOf(rule).length > 0;
+
 /** Only this many findings per file get suggestions, because checking each suggestion lints the file again. */
 const maxFindingsWithSuggestions = 100;
 
@@ -61,10 +67,13 @@ function withPreparedSuggestions(linted: LintedFile, formatting: SuggestionForma
   const findings = result.findings.map((finding, index): ReportedFinding => {
     const { suggestions: _, whyNoEdit: __, ...plain } = finding;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
-    if (!formatting) return { ...plain, ...design };
-    if (index >= maxFindingsWithSuggestions) return { ...plain, ...design, ...(!finding.fix && { noEditReason: tooManyFindings }) };
+    const bare = { ...plain, ...design, preparedSuggestions: [] };
+    // The cache gives this result to a report of any format.
+    if (!mayHaveEdits(finding)) return { ...bare, noEditReason: noEditReasonOf(finding) };
+    if (!formatting) return bare;
+    if (index >= maxFindingsWithSuggestions) return finding.fix ? bare : { ...bare, noEditReason: tooManyFindings };
     const { suggestions, refusals, noEditReason } = offerOf(formatting, finding, linted, (failure) => failures.push(failure));
-    return { ...plain, ...design, preparedSuggestions: suggestions, noEditReason, ...(refusals.length > 0 && { refusals }) };
+    return { ...bare, preparedSuggestions: suggestions, ...(noEditReason && { noEditReason }), ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };
 }
