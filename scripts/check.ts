@@ -18,6 +18,7 @@ const elixirSteps = [
   elixirFormat('mix'),
   elixirFormat('doctor/probe', 'probe.exs'),
   elixirFormat('client/local-cluster', '*.exs'),
+  elixirFormat('core/rules', '**/*.ex'),
 ];
 
 const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'scripts/test.ts', 'unit']];

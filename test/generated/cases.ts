@@ -27,6 +27,8 @@ export interface Case {
   readonly answers?: Answers;
   /** Snippet prefixes by the file that gets them. */
   readonly snippets?: Readonly<Record<string, string>>;
+  /** Templates of quick fixes, as paths in this repository, by the file that gets them. */
+  readonly templates?: Readonly<Record<string, string>>;
   /** Applications to start besides the recipes' packages. */
   readonly applications?: readonly string[];
   /** Whether PostgreSQL gets a streaming replica, at `REPLICA_DATABASE_URL`. */

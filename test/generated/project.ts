@@ -65,6 +65,8 @@ export async function createProject(one: Case): Promise<Project> {
   }
   for (const [file, prefix] of Object.entries(one.snippets ?? {}))
     appendFileSync(path.join(root, file), `\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`);
+  for (const [file, template] of Object.entries(one.templates ?? {}))
+    writeProject({ [file]: readFileSync(template, 'utf8').replaceAll('MyApp', 'Shop') }, root);
   writeProject({ 'mix.exs': mixFile([...applications], included) }, root);
   const [own, settings, moreSettings] = [
     path.join(casesFolder, one.name),
