@@ -197,6 +197,8 @@ function* defectsOfMetadata(rule: Rule, page: Page, cases: readonly RuleTestCase
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
   if (`Fix all ${rule.id} findings`.length > maxTitleLength) yield 'The id is too long for the menu of code actions.';
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';
+  if (rule.whyNoEdit === undefined) yield 'It has no `whyNoEdit`, so a finding without an edit would not say why.';
+  else yield* defectsOfSentence(rule.whyNoEdit);
   if (page.rationale === '') yield 'There is no rationale.';
   for (const url of page.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
   if (!page.examples.some((example) => example.bad !== undefined)) yield 'No example on the page is reported.';

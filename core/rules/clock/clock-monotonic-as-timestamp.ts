@@ -20,6 +20,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   fixable: 'unsafe',
+  whyNoEdit: 'The edit converts only a reading whose unit it knows, and whose other uses it can leave monotonic.',
   triggers: { calls: clockReads.monotonic },
 
   *check(file) {

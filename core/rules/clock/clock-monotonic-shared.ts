@@ -18,6 +18,8 @@ export default {
   category: 'time',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit:
+    'The edit covers only a stored time that nothing else measures with, since a duration or a heartbeat must not use the wall clock.',
   triggers: { calls: clockReads.monotonic },
 
   *check(file, { project }) {

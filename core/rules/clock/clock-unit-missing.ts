@@ -12,6 +12,7 @@ export default {
   category: 'time',
   severity: 'error',
   hasSuggestions: true,
+  whyNoEdit: 'The reading may also be used in its native unit, or be compared with a time that is recorded elsewhere.',
   triggers: {
     calls: [
       'System.system_time/0',

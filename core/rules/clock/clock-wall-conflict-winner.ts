@@ -32,6 +32,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   onlyInCluster: true,
+  whyNoEdit: 'The edit covers only an integer timestamp that this module writes and compares, so here the cure is a matter of design.',
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
     pattern: [

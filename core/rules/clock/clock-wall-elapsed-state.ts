@@ -12,6 +12,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit must change every writer and reader of this time, and other code may need it as a date.',
   triggers: { calls: clockReads.wall, pattern: timeDifferencePatterns },
 
   *check(file, { project }) {

@@ -33,6 +33,7 @@ export default {
   hasSuggestions: true,
   fixable: 'unsafe',
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit must change both readings, and they may have other uses that need the wall clock.',
   triggers: {
     calls: clockReads.wall,
     pattern: timeDifferencePatterns.map(({ source }) => new RegExp(`${source}|${clockHelperPattern.source}`)),

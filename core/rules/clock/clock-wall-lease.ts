@@ -27,6 +27,7 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'A monotonic time means nothing on another node or after a restart, and this time is not known to stay in one VM.',
   triggers: {
     calls: clockReads.wall,
     pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|er|ship)?(?![a-z])/,

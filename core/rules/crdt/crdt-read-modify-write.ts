@@ -19,6 +19,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a plain sum under one key, in a module that otherwise only reads that CRDT with `get/2`.',
   triggers: { calls: writeFunctions },
 
   *check(file, { project }) {

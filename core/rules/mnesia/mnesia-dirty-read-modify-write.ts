@@ -17,6 +17,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs code that Mnesia may retry, and dirty operations that each have a transactional form.',
   yieldsTo: ['kv-get-then-put'],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 

@@ -10,6 +10,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
+  whyNoEdit: 'The cure is a matter of design: you must choose which nodes found the cluster, and what the others do while they wait.',
   triggers: { calls: nodeListFunctions },
 
   *check(file, { project }) {

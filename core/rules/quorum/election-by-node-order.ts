@@ -44,6 +44,7 @@ export default {
   severity: 'warning',
   hasSuggestions: true,
   reportsAtOrigin: true,
+  whyNoEdit: 'The edit covers only a test of whether this node is the first, since without a majority there is no leader to name.',
   triggers: {
     calls: [...nodeListFunctions, 'Node.ping'],
     // Trigger on names too, because the node list may come from another module.

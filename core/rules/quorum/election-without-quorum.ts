@@ -20,6 +20,8 @@ export default {
   designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit:
+    'A majority alone does not make this election safe: the edit must also elect one node and stop its work, and cannot for this code.',
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
     // Narrow down `parts`, which alone would match the very common `primary_key` and `select`.

@@ -16,6 +16,7 @@ export default {
   designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a process that keeps its role in its state, and a known way to stop the work that the leader started.',
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'standby', 'failover'],
     pattern: /quor(?:um|ate)|majority|Node\.(?:list|ping)|:erlang\.nodes|multi_?call|rpc\.call/,

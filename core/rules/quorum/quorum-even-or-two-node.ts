@@ -17,6 +17,7 @@ export default {
   summary: 'The cluster has an even number of voting members.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: "The cure is a change of operations: a member must be added or retired, through the cluster's own protocol.",
   triggers: {
     calls: clusterStarts,
     words: ['majority', 'UniformQuorumDistribution', 'StaticQuorumRing'],

@@ -25,6 +25,7 @@ export default {
   onlyInCluster: true,
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'This count has other uses, which may need the number of the other nodes.',
   triggers: { calls: functionsWithEffect('lists nodes') },
 
   *check(file, { project }) {

@@ -21,6 +21,7 @@ export default {
   severity: 'error',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The code does not show which fixed set of nodes should be counted here.',
   triggers: {
     calls: [
       ...nodeListFunctions,

@@ -40,6 +40,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs to see every use of this number, and each must be a comparison of the same kind.',
   triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file, context) {

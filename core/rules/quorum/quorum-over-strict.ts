@@ -8,6 +8,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   strict: true,
+  whyNoEdit: 'More than a majority may be required on purpose, so the size of the quorum is your decision.',
   triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file) {

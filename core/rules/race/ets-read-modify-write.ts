@@ -24,6 +24,7 @@ export default {
   severity: 'info',
   fixable: 'unsafe',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs an update that it can make atomic, retry or lock without repeating other work.',
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {

@@ -27,6 +27,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   isFallback: true,
+  whyNoEdit: 'The edit needs an atomic operation of this store, or a retry or lock that is safe for all its writers.',
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwritingFunctions],
     parts: writeVerbs.split('|'),

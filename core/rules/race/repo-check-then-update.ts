@@ -21,6 +21,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a row that it can lock in its query or reload, in the function that checks it.',
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([repoUpdatePattern], { hops: 2 }) },
 
   *check(file, { project }) {

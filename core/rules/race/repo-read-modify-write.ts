@@ -29,6 +29,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a row that it can lock in its query or reload, in the function that computes the new value.',
   triggers: {
     words: ['Repo'],
     parts: spendableWords,

@@ -21,6 +21,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs the lookup and the start in one function, with the result of the start matched as `{:ok, pid}`.',
   triggers: { calls: allLookups, words: ['start_child'] },
 
   *check(file, { project }) {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../core/elixir/extract';
 import { callsTo } from '../../../core/elixir/facts';
+import { withConflicts } from '../../../core/lint/conflicts';
 import { suggestFix } from '../../../core/lint/edits/code';
 import type { Example, RuleTestCase } from '../../../core/lint/pages/page';
 import { defaultExamplePath, readCases } from '../../../core/lint/pages/read';
@@ -14,13 +15,18 @@ import { withEdits } from '../../support/rule-cases';
 
 const extract = await createExtractor();
 
-type ExampleSource = Pick<Example, 'title' | 'bad' | 'good'>;
+type ExampleSource = Pick<Example, 'title' | 'bad' | 'good' | 'conflicts' | 'whyNoEdit'>;
 type Sample = Rule & { readonly rationale: string; readonly references: readonly string[]; readonly examples: readonly ExampleSource[] };
 
 function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[] {
   const place = { file: 'sample.md', line: 3, path: defaultExamplePath, ranges: { body: { start: 0, end: 0 } } };
   const cases = rule.examples.map(
-    ({ title, bad, good }): RuleTestCase => ({ ...place, title, ...(bad && { bad: dedent(bad) }), ...(good && { good: dedent(good) }) }),
+    ({ bad, good, ...rest }): RuleTestCase => ({
+      ...place,
+      ...rest,
+      ...(bad && { bad: dedent(bad) }),
+      ...(good && { good: dedent(good) }),
+    }),
   );
   const examples = cases.map((one) => ({ ...one, markdown: '' }));
   return defectsOf(rule, { ...rule, reason: rule.rationale, sections: [], examples }, cases, others, extract);
@@ -33,6 +39,7 @@ const sample: Sample = {
   category: 'availability',
   severity: 'warning',
   fixable: 'safe',
+  whyNoEdit: 'Only you know the timeout.',
   rationale: 'It waits.',
   references: ['https://www.erlang.org/doc/apps/kernel/rpc.html'],
   examples: [
@@ -97,10 +104,45 @@ const other: Sample = {
   },
 };
 
+const { whyNoEdit: _, ...withoutReason } = sample;
+const remarkAt = (code: string) => ({ code, message: 'Check this', path: undefined });
+const withConflictStatedAt = (code: string): Sample =>
+  withFindings(
+    (f) => [
+      { ...f, suggestions: () => withConflicts([{ range: f.range, message: 'Check this.' }], suggestFix('Wait', ...(f.fix?.edits ?? []))) },
+    ],
+    withExample({ ...example, conflicts: [remarkAt(code)] }),
+  );
+
+test('the harness accepts a conflict that the case states', () => {
+  assert.deepEqual(defectsIn(withConflictStatedAt(':rpc.call')), []);
+});
+
 /** Rules with one defect each, and the message expected from the harness. */
 const wrong: readonly { readonly what: string; readonly rule: Sample; readonly defect: RegExp; readonly rules?: readonly Rule[] }[] = [
   { what: 'an id that is one word', rule: { ...sample, id: 'sample' }, defect: /The id `sample`/ },
   { what: 'a summary without a full stop', rule: { ...sample, summary: 'Remote call' }, defect: /summary/ },
+  { what: 'no reason for having no edit', rule: withoutReason, defect: /no `whyNoEdit`/ },
+  {
+    what: 'a reason that is no sentence',
+    rule: withFindings(({ fix: _, ...f }) => [{ ...f, whyNoEdit: () => ({ message: 'too hard' }) }]),
+    defect: /“too hard” is not a sentence/,
+  },
+  {
+    what: 'another reason than the case states',
+    rule: withFindings(({ fix: _, ...f }) => [f], withExample({ ...example, whyNoEdit: remarkAt(':rpc.call') })),
+    defect: /does not state the reason[\s\S]*Only you know/,
+  },
+  {
+    what: 'a conflict at another line than the case states',
+    rule: withConflictStatedAt('def stock'),
+    defect: /does not state the conflicts/,
+  },
+  {
+    what: 'a stated conflict that the edit lacks',
+    rule: withExample({ ...example, conflicts: [remarkAt(':rpc.call')] }),
+    defect: /Got: nothing/,
+  },
   { what: 'no rationale', rule: { ...sample, rationale: '' }, defect: /rationale/ },
   { what: 'a reference that is no address', rule: { ...sample, references: ['the docs'] }, defect: /reference `the docs`/ },
   { what: 'no example', rule: { ...sample, examples: [] }, defect: /No example on the page is reported/ },

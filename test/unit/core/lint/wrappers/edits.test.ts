@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lint } from '../../../../../core/lint/linter';
 import { prepareSuggestion } from '../../../../../core/lint/suggestion';
+import { inlinedSourceTextOf } from '../../../../../core/lint/wrappers/inlined-edits';
 import { rules } from '../../../../../core/rules';
 import { matchBaseline, parseBaseline } from '../../../../../core/workspace/baseline';
 import { resultsOfSuggestions, suggestionContextOf } from '../../../../support/suggestions';
@@ -82,6 +83,27 @@ test('no edit bypasses a wrapper that logs, has a guard or is in another module'
   for (const put of [logging, 'defp put(row) when elem(row, 1) < 100, do: :ets.insert(:hits, row)'])
     assert.equal(edited('ets-read-modify-write', shop(hit('put'), put)), undefined);
   assert.equal(edited('ets-read-modify-write', shop(hit('Store.put')), 'def put(row), do: :ets.insert(:hits, row)'), undefined);
+});
+
+test('an edit that cannot be mapped back says that the wrapper prevents it', () => {
+  const text = shop(hit('put'), 'defp put(row) when elem(row, 1) < 100, do: :ets.insert(:hits, row)');
+  assert.match(check('ets-read-modify-write', text).findings[0]?.whyNoEdit?.()?.message ?? '', /in a helper function/);
+});
+
+test('a conflict in inlined code is at the call, and one after it keeps its line', () => {
+  const text = shop('def run(id) do\n  fetch(id)\n  IO.inspect(id)\nend', 'defp fetch(id), do: :ets.lookup(:a_table_with_a_long_name, id)');
+  const { sources } = suggestionContextOf({ path }, text);
+  const inlined = inlinedSourceTextOf(sources.of(path, text).facts(), undefined, sources) ?? assert.fail();
+  const rangeOf = (part: string) => ({ start: inlined.text.indexOf(part), end: inlined.text.indexOf(part) + part.length });
+  const elsewhere = { path: 'lib/other.ex', range: rangeOf('IO.inspect'), message: '' };
+  const conflicts = [...[':a_table_with_a_long_name', 'IO.inspect'].map((part) => ({ range: rangeOf(part), message: '' })), elsewhere];
+  const [mapped] = inlined.mapBack({ title: '', class: 'fix', edits: [{ range: rangeOf('inspect'), newText: 'puts' }], conflicts });
+  const [inside, after, other] = mapped?.conflicts ?? [];
+  assert.deepEqual(
+    [inside, after].map((one) => text.slice(one?.range.start, one?.range.end)),
+    ['fetch(id)', 'IO.inspect'],
+  );
+  assert.deepEqual(other, elsewhere);
 });
 
 test('a template keeps its tab stop in a wrapper', () => {
