@@ -5,7 +5,6 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getOrCreate } from '../core/text/collections';
 import { limits } from '../core/text/limits';
-import { joinWithAnd } from '../core/text/words';
 import type { Database, Snapshot } from './database/database';
 import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Isolation, isolateDatabases } from './database/isolation';
 import { planSeeds, type SeedPlan } from './database/migrations';
@@ -17,9 +16,9 @@ import type { Environment } from './nodes/child';
 import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence, type FenceOptions } from './nodes/fence';
-import { type HostPattern, parseHost } from './nodes/hosts';
 import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
+import { describeFence, type FenceFlags, permissionsOf } from './nodes/permissions';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
@@ -31,7 +30,7 @@ import { WorkingCopy } from './nodes/working-copy';
 export { checkRef } from './nodes/previous/ref';
 export type { PreviousVersion };
 
-export interface LabOptions {
+export interface LabOptions extends FenceFlags {
   /** A directory of the Mix project. */
   readonly cwd: string;
   readonly env: Environment;
@@ -49,14 +48,8 @@ export interface LabOptions {
   readonly nodeNames?: readonly string[] | undefined;
   /** `--copy`: absolute paths that are copied to the nodes in full, however large. */
   readonly copies?: readonly string[] | undefined;
-  /** `--allow-host`: what the application may reach through the default fence. */
-  readonly allowHosts?: readonly string[] | undefined;
-  /** `--ignore-host`: what stays blocked without changing a verdict. */
-  readonly ignoreHosts?: readonly string[] | undefined;
-  /** Receives each blocked connection that one of those two would settle, once for each host. */
+  /** Receives each blocked access that a flag would allow, once for each flag. */
   readonly onBlocked?: ((access: BlockedAccess) => void) | undefined;
-  /** `--offline`: the nodes are also behind the strict fence. */
-  readonly offline?: boolean | undefined;
   /** A git ref to run instead of the working tree. */
   readonly at?: string | undefined;
 }
@@ -132,16 +125,13 @@ async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> 
   const root = findProjectRoot(options.cwd);
   checkNodeNames(options.nodeNames ?? []);
   const whole = (options.copies ?? []).map(resolveCopyPath);
-  const hosts = {
-    allowed: (options.allowHosts ?? []).map((value) => parseHost('--allow-host', value)),
-    ignored: (options.ignoreHosts ?? []).map((value) => parseHost('--ignore-host', value)),
-  };
+  const permissions = permissionsOf(options);
   options.signal?.throwIfAborted();
-  const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}), hosts, options.onBlocked);
+  const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}), permissions, options.onBlocked);
   options.signal?.addEventListener('abort', () => run.abort(options.signal?.reason), { once: true, signal: run.signal });
   try {
     run.progress(
-      `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${reachOf(options, mixEnv)}.`,
+      `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database. ${describeFence(options, mixEnv)}`,
     );
     if (use.notice) run.progress(use.notice);
     const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
@@ -156,15 +146,6 @@ async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> 
     run.removeDirectory();
     throw run.explain(error);
   }
-}
-
-function reachOf({ offline, allowHosts = [] }: LabOptions, mixEnv: string): string {
-  const except = allowHosts.length > 0 ? ` except ${joinWithAnd(allowHosts)}` : '';
-  const reach =
-    mixEnv === 'test'
-      ? `it reaches this machine's services, but no other machine${except}`
-      : `it reaches no other service or machine${except}`;
-  return offline ? `${reach}; after its boot, a node opens no connection and starts no program` : reach;
 }
 
 function resolveCopyPath(file: string): string {
@@ -229,8 +210,16 @@ export class Lab {
     return this.run.directory;
   }
 
-  get allowedHosts(): readonly HostPattern[] {
-    return this.run.hosts.allowed;
+  /** Describes an outside store that the user has allowed, or that the application has reached so far. */
+  get reachedStore(): string | undefined {
+    const { permissions, reachedServer } = this.run;
+    const [[host], [program], [folder]] = [permissions.allowed, permissions.programs, permissions.folders];
+    return (
+      (host && `the allowed host ${host.host}`) ??
+      (program && `the allowed program ${program}`) ??
+      (folder && `the allowed path ${folder}`) ??
+      (reachedServer && `the server at ${reachedServer}`)
+    );
   }
 
   /** Creates a directory to use as a VM's `TMPDIR`. */
@@ -253,7 +242,7 @@ export class Lab {
     return new Fence(this.run, options);
   }
 
-  /** Adds the blocked connections to an error that they may have caused. */
+  /** Adds the blocked accesses to an error that they may have caused. */
   explain(error: unknown): unknown {
     return this.run.explain(error);
   }

@@ -15,6 +15,8 @@ interface FlagEquivalent {
 const sharedFlagEquivalents: Readonly<Record<string, FlagEquivalent>> = {
   'allow-host': { setting: 'lab.allowHosts' },
   'ignore-host': { setting: 'lab.ignoreHosts' },
+  'allow-program': { setting: 'lab.allowPrograms' },
+  'allow-write': { setting: 'lab.allowWrites' },
   'database-host': { setting: 'lab.databaseHosts' },
   'node-name': { setting: 'lab.nodeNames' },
   copy: { setting: 'lab.copy' },

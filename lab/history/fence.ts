@@ -5,13 +5,26 @@ import { joinWithAnd } from '../../core/text/words';
 export interface BlockedAccess {
   /** Text such as `connect to 127.0.0.1:6379` or `run git`. */
   readonly target: string;
-  /** The value of `--allow-host` that would open it. Absent if only the strict fence blocked it. */
+  /** The value of `--allow-host` that would open it. An access that only the strict fence blocked has none of these three. */
   readonly host?: string | undefined;
+  /** The value of `--allow-program`. */
+  readonly program?: string | undefined;
+  /** The value of `--allow-write`. */
+  readonly folder?: string | undefined;
   /** The user's line that made the access, such as `lib/shop.ex:12`. Absent if a library made it on its own. */
   readonly from?: string | undefined;
 }
 
 const maxNamedTargets = 3;
+
+/** The flag that would open an access, with its value. Undefined if only the strict fence blocked it. */
+export function allowFlagOf({ host, program, folder }: BlockedAccess): string | undefined {
+  if (host) return `--allow-host ${shellQuote(host)}`;
+  if (program) return `--allow-program ${shellQuote(program)}`;
+  return folder ? `--allow-write ${shellQuote(folder)}` : undefined;
+}
+
+export const namesAllowFlag = (text = ''): boolean => /--allow-(?:host|program|write) /.test(text);
 
 /** Returns e.g. `the application tried to run git from lib/shop.ex:12, and the fence stopped it`. */
 export function blockedAccessText(accesses: readonly BlockedAccess[]): string {
@@ -23,15 +36,21 @@ export function blockedAccessText(accesses: readonly BlockedAccess[]): string {
   return `the application tried to ${joinWithAnd(shown)}, and the fence stopped it`;
 }
 
-/** The flags that open or ignore the blocked hosts. `strictAdvice` is for accesses that only the strict fence blocked. */
+/** The flags that open or ignore what was blocked. `strictAdvice` is for accesses that only the strict fence blocked. */
 export function fenceAdvice(
   accesses: readonly BlockedAccess[],
   strictAdvice = 'Stub that in this Mix environment, or run without --offline.',
 ): string {
-  const hosts = [...new Set(accesses.flatMap(({ host }) => host ?? []))];
-  if (hosts.length === 0) return strictAdvice;
-  const flags = (name: string) => hosts.map((host) => `--${name} ${shellQuote(host)}`).join(' ');
-  return `If the lab may really use that, pass ${flags('allow-host')}. If it does not matter, pass ${flags('ignore-host')}.`;
+  const allow = new Set(accesses.flatMap((access) => allowFlagOf(access) ?? []));
+  if (allow.size === 0) return strictAdvice;
+  const ignore = new Set(accesses.flatMap(({ host }) => (host ? `--ignore-host ${shellQuote(host)}` : [])));
+  const sentences = [
+    `If the lab may really use that, pass ${[...allow].join(' ')}.`,
+    ignore.size > 0 && `If it does not matter, pass ${[...ignore].join(' ')}.`,
+    accesses.some(({ program }) => program) && 'An allowed program is not fenced.',
+    accesses.some(({ folder }) => folder) && 'Allowed files really change, so use ones that you can lose.',
+  ];
+  return sentences.filter(Boolean).join(' ');
 }
 
 export const blockedAccessAdvice = (accesses: readonly BlockedAccess[]): string =>

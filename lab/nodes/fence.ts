@@ -1,13 +1,13 @@
 /**
- * Keeps a cluster's VMs from other machines, from this machine's services outside the `test` environment, and from changing files outside
- * the lab's folders. A strict fence also stops the remaining connections, and programs. `Netsplit.Fence` enforces this in each VM.
+ * Keeps a cluster's VMs from other machines, this machine's services outside the `test` environment, programs and outside files, unless the
+ * user allows them. After the boot, a strict fence also stops what is allowed. `Netsplit.Fence` enforces this in each VM.
  */
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { capitalize } from '../../core/text/words';
-import { type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
+import { allowFlagOf, type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
 import { remove } from './directories';
-import type { HostPattern } from './hosts';
+import type { Permissions } from './permissions';
 import type { Project } from './project';
 import { event, request } from './protocol';
 import type { Run } from './run';
@@ -19,16 +19,12 @@ import type { WorkingCopy } from './working-copy';
  */
 type BootAccessCounts = ReadonlyMap<string, number>;
 
-interface Settings {
+interface Settings extends Permissions {
   readonly writable: readonly string[];
-  /** The private copy of all other files. */
-  readonly outside: string;
   /** The VM's `TMPDIR`. */
   readonly temporary: string;
   /** Where the VM lists the sockets on which it listens. */
   readonly listeners: string;
-  readonly allowed: readonly HostPattern[];
-  readonly ignored: readonly HostPattern[];
   readonly isMachineOpen: boolean;
 }
 
@@ -44,8 +40,6 @@ interface Strictness {
 
 export interface FenceOptions {
   readonly strict?: Strictness | undefined;
-  /** Whether the VMs get their own copy of the outside files, instead of the run's. */
-  readonly hasOwnFiles?: boolean;
 }
 
 /** `isBoot` means that no call was running. */
@@ -54,12 +48,13 @@ export type MetAccess = BlockedAccess & { readonly isBoot: boolean };
 const install = request<Settings, null>('Netsplit.Fence', 'install');
 /** `needs` are the accesses that later boots may repeat: `null` while the fence is still open. */
 const restrict = request<{ needs: BootAccessCounts | null; passed: readonly string[]; isMadeUp: boolean }, null>(
-  'Netsplit.Fence',
+  'Netsplit.Fence.Strict',
   'restrict',
 );
-const close = request<{ needs: BootAccessCounts }, null>('Netsplit.Fence', 'close');
+const close = request<{ needs: BootAccessCounts }, null>('Netsplit.Fence.Strict', 'close');
 const bootAccessEvent = event<{ target: string; count: number }>('fence_needed');
 const accessAllowedEvent = event<string>('fence_passed');
+const serverReachedEvent = event<string>('server_reached');
 const accessBlockedEvent = event<MetAccess & { harmless?: keyof typeof harmlessReasons }>('fence_met');
 
 const harmlessReasons = {
@@ -74,10 +69,9 @@ export const bootGracePeriodMs = 500;
 export class Fence {
   /** Called for each blocked access that may change a verdict. The default only adds a note. */
   onMet: (node: string, access: MetAccess) => void = (_node, access) => this.note(access);
-  /** What the default fence blocked at a boot, once for each target. Any later call may lack that connection. */
+  /** What the default fence blocked at a boot, once for each target. Any later call may lack what it needed. */
   readonly blockedAtBoot: BlockedAccess[] = [];
   readonly isStrict: boolean;
-  readonly #outside: string;
   readonly #needs = new Map<string, number>();
   readonly #noted = new Set<string>();
   readonly #vms = new Set<Vm>();
@@ -88,7 +82,6 @@ export class Fence {
     private readonly options: FenceOptions = {},
   ) {
     this.isStrict = options.strict !== undefined;
-    this.#outside = options.hasOwnFiles ? run.temporaryDirectory() : run.sharedDirectory('outside');
   }
 
   get isClosed(): boolean {
@@ -106,12 +99,13 @@ export class Fence {
     const { run } = this;
     vm.on(accessBlockedEvent, ({ harmless, ...access }) => {
       if (harmless) return this.note(access, `${blockedAccessText([access])}. ${harmlessReasons[harmless]}`);
-      if (access.host) run.noteBlocked(access);
+      if (allowFlagOf(access)) run.noteBlocked(access);
       else if (access.isBoot) run.notice(`At a boot ${blockedAccessText([access])}.`);
-      if (access.host && access.isBoot && !this.blockedAtBoot.some(({ target }) => target === access.target))
+      if (allowFlagOf(access) && access.isBoot && !this.blockedAtBoot.some(({ target }) => target === access.target))
         this.blockedAtBoot.push(access);
       this.onMet(label, access);
     });
+    vm.on(serverReachedEvent, (host) => (run.reachedServer ??= host));
     const listeners = mkdtempSync(path.join(run.sharedDirectory('listeners'), 'vm-'));
     void vm.exited.then(() => {
       this.#vms.delete(vm);
@@ -119,11 +113,9 @@ export class Fence {
     });
     await vm.call(install, {
       writable: [...run.directories, tree, project.cache, project.toolchain.agent],
-      outside: this.#outside,
       temporary,
       listeners,
-      allowed: run.hosts.allowed,
-      ignored: run.hosts.ignored,
+      ...run.permissions,
       isMachineOpen: project.mixEnv === 'test',
     });
     this.#vms.add(vm);

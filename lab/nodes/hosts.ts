@@ -8,11 +8,6 @@ export interface HostPattern {
   readonly port: number | null;
 }
 
-export interface Hosts {
-  readonly allowed: readonly HostPattern[];
-  readonly ignored: readonly HostPattern[];
-}
-
 export function parseHost(flag: string, value: string): HostPattern {
   if (/^[/@]./.test(value) || isIPv6(value)) return { host: value, port: null };
   const [, name, address = '', port] = /^(?:(\w[\w.-]*?)\.?|\[(.+)\])(?::(\d{1,5}))?$/.exec(value) ?? [];

@@ -5,11 +5,11 @@ import path from 'node:path';
 import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
 import { LabError } from '../error';
-import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
+import { allowFlagOf, type BlockedAccess, blockedAccessAdvice, namesAllowFlag } from '../history/fence';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
-import type { Hosts } from './hosts';
 import { ProjectSecrets } from './secrets';
+import { type Permissions, permissionsOf } from './permissions';
 import { Vm } from './vm';
 
 /**
@@ -22,6 +22,8 @@ export class Run {
   readonly directory: string;
   readonly notices: string[] = [];
   readonly secrets = new ProjectSecrets();
+  /** The first server of this machine, other than the lab's own, to which a VM has connected. */
+  reachedServer: string | undefined;
   #shortDirectory: string | undefined;
   #temporaries = 0;
   readonly #shared = new Map<string, string>();
@@ -37,7 +39,7 @@ export class Run {
     /** The lab's part of the user's cache directory. */
     readonly cache: string,
     readonly progress: (message: string) => void,
-    readonly hosts: Hosts = { allowed: [], ignored: [] },
+    readonly permissions: Permissions = permissionsOf({}),
     private readonly onBlocked?: (access: BlockedAccess) => void,
   ) {
     this.directory = createRunDirectory(env.TMPDIR || tmpdir());
@@ -50,16 +52,16 @@ export class Run {
     this.progress(text);
   }
 
-  /** Records a connection that the default fence blocked, once for each host. */
+  /** Records an access that the default fence blocked, once for each flag that would allow it. */
   noteBlocked(access: BlockedAccess): void {
-    if (this.#blocked.some(({ host }) => host === access.host)) return;
+    if (this.#blocked.some((each) => allowFlagOf(each) === allowFlagOf(access))) return;
     this.#blocked.push(access);
     this.onBlocked?.(access);
   }
 
-  /** Puts the blocked connections in front of an error's message, since they may have caused it. */
+  /** Puts the blocked accesses in front of an error's message, since they may have caused it. */
   explain(error: unknown): unknown {
-    if (error instanceof LabError && this.#blocked.length > 0 && !error.message.includes('--allow-host'))
+    if (error instanceof LabError && this.#blocked.length > 0 && !namesAllowFlag(error.message))
       error.message = `${blockedAccessAdvice(this.#blocked)} Try a flag first, since that may be why ${error.message}`;
     return error;
   }

@@ -7,7 +7,6 @@ import path from 'node:path';
 import { packageOf } from '../../core/libraries/functions';
 import { tryOrUndefined } from '../../core/text/attempt';
 import type { Environment } from './child';
-import type { HostPattern } from './hosts';
 import type { Project } from './project';
 
 const absolutePathPattern = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
@@ -23,7 +22,7 @@ const serverWideStatePattern = /Postgrex\.ReplicationConnection|_replication_slo
  * database.
  */
 export function sharedStoreOf(
-  { project, allowedHosts }: { readonly project: Project; readonly allowedHosts: readonly HostPattern[] },
+  { project, reachedStore }: { readonly project: Project; readonly reachedStore: string | undefined },
   env: Environment,
   hasScratch: boolean,
   sources = readProjectSourceText(project),
@@ -37,7 +36,7 @@ export function sharedStoreOf(
     (location && `the location in ${location}`) ??
     (serverWideStatePattern.test(sources) ? 'the replication slots and transaction ids of PostgreSQL' : undefined) ??
     (socketConnectPattern.test(sources) ? 'the server that the application connects to' : undefined) ??
-    (allowedHosts[0] && `the allowed host ${allowedHosts[0].host}`)
+    reachedStore
   );
 }
 

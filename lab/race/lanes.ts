@@ -17,18 +17,36 @@ export function laneCount(scenarios: number, { cores, bytes }: Machine, connecti
 
 export class Lanes<Lane> {
   readonly #open: Lane[];
+  readonly #working = new Set<Promise<unknown>>();
   #onOpen: ((lane: Lane) => void) | undefined;
 
-  constructor(first: Lane) {
+  /** Once `isShared` says that the lanes use the same outside store, only the first takes more work. */
+  constructor(
+    first: Lane,
+    private readonly isShared = () => false,
+  ) {
     this.#open = [first];
   }
 
   get size(): number {
-    return this.#open.length;
+    return this.all.length;
   }
 
   get all(): readonly Lane[] {
-    return [...this.#open];
+    return this.#open.slice(0, this.isShared() ? 1 : undefined);
+  }
+
+  /** Runs `work` of a lane. If a shared store turns up meanwhile, another lane may have disturbed it, so it runs again, alone. */
+  async undisturbed<Result>(work: () => Promise<Result>): Promise<Result> {
+    const track = (working: Promise<Result>) => {
+      this.#working.add(working);
+      return working.finally(() => this.#working.delete(working));
+    };
+    if (!this.isShared()) {
+      const result = await track(work());
+      if (!this.isShared() || this.#open.length === 1) return result;
+    }
+    return track(Promise.allSettled([...this.#working]).then(work));
   }
 
   /** Adds a lane, which immediately joins a `map` that is in progress. */
@@ -42,9 +60,10 @@ export class Lanes<Lane> {
     const waiting = [...items.entries()];
     const results: Result[] = [];
     const errors: unknown[] = [];
+    const take = (lane: Lane) => (this.all.includes(lane) ? waiting.shift() : undefined);
     const drain = async (lane: Lane): Promise<void> => {
       try {
-        for (let next = waiting.shift(); next && errors.length === 0; next = waiting.shift()) results[next[0]] = await work(next[1], lane);
+        for (let next = take(lane); next && errors.length === 0; next = take(lane)) results[next[0]] = await work(next[1], lane);
       } catch (error) {
         errors.push(error);
       }

@@ -23,9 +23,11 @@ export async function addLanes(
   { env, progress }: LabOptions,
 ): Promise<void> {
   if (laneCount(scenarios, thisMachine()) === 1) return;
-  const shared = sharedStoreOf(lab, env, true);
+  const known = sharedStoreOf(lab, env, true);
+  if (!known) await runner.start();
+  // The boot may have connected to one.
+  const shared = known ?? lab.reachedStore;
   if (shared) return progress?.(`Running one scenario at a time, because more would share ${shared}`);
-  await runner.start();
   const count = laneCount(scenarios, thisMachine(), await lab.connections());
   if (count === 1) return progress?.('Running one scenario at a time, because PostgreSQL has few free connections');
   progress?.(`Running up to ${count} scenarios at a time`);

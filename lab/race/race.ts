@@ -131,7 +131,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const code = plan.code ?? (await listModulesAndWriters(runner.nodes[0]));
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownObanNote);
-    const lanes = new Lanes(runner);
+    const lanes = new Lanes(runner, () => lab.reachedStore !== undefined);
     // Run in parallel only if the scenarios come from tests and allow two nodes. A user-written race may use or clear an external store
     // that parallel workers would share. An application that is limited to one node may not tolerate a second instance.
     if (planner.runsTests && !options.serial && scenarios.every(({ nodes }) => nodes?.includes(2) ?? true))

@@ -128,7 +128,7 @@ export async function runScenarios(
   for (let batch: readonly Scenario[] | undefined = scenarios; batch; batch = await nextBatch()) {
     total += batch.length;
     const ended = await lanes.map(batch, async (scenario, runner) => {
-      const examined = await withStandInsTried(await examine(scenario, runner), runner);
+      const examined = await lanes.undisturbed(async () => withStandInsTried(await examine(scenario, runner), runner));
       const result = await withFormattedFiles(examined, runner.nodes[0]);
       durations.push(result.durationMs);
       onEvent?.({ type: 'finished', result });

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { truncateLine } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
-import type { BlockedAccess } from '../history/fence';
+import { allowFlagOf, type BlockedAccess } from '../history/fence';
 import type { Answer, Frame, History, LeakedLock, NodeCount, Rows, Run, Side, Step } from '../history/race';
 import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
@@ -150,7 +150,7 @@ export class Runner {
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {
     lab.fence.onMet = (_node, access) => {
-      if (access.isBoot && !access.host) return;
+      if (access.isBoot && !allowFlagOf(access)) return;
       this.#hasMetFence = true;
       this.#onMet(access);
     };
@@ -208,7 +208,7 @@ export class Runner {
   }
 
   /**
-   * Calls `onMet` for each connection that the fence blocked at a boot, and for each access that it blocks from now on. What only a strict
+   * Calls `onMet` for each access that the fence blocked at a boot, and for each that it blocks from now on. What only a strict
    * fence blocks at a boot does not count. If an access was blocked in the previous scenario, first stops the application, which may still
    * be retrying or crashing.
    */

@@ -210,6 +210,8 @@ class Verification implements Comparison {
       offline,
       allowHosts,
       ignoreHosts,
+      this.options.allowPrograms,
+      this.options.allowWrites,
       nodeNames,
       databaseHosts,
       copies,

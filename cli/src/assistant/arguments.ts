@@ -26,7 +26,7 @@ function answerSchema(question: Question) {
 }
 
 /**
- * The arguments that `race`, `drill` and `verify` share. There is none for `--allow-host` or `--database-host`, because only the user may
+ * The arguments that `race`, `drill` and `verify` share. There is none for the `--allow-` flags or `--database-host`, because only the user may
  * allow a host.
  */
 const runSettings = {

@@ -3,6 +3,7 @@ import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
 import { Failure } from '../failure';
+import { readAllowed } from '../lab/allowed';
 import type { ParsedArguments } from '../options/arguments';
 import { type LabTool, type ToolRequest, toolInputSchemas } from './arguments';
 import { drillAnswer } from './drill-answer';
@@ -26,7 +27,13 @@ const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempo
 
 export function registerLabTools(server: McpServer, cwd: string, parsed: ParsedArguments): void {
   const isAlwaysOffline = parsed.has('offline');
-  const userFlags = ['allow-host', 'ignore-host'].flatMap((name) => parsed.values(name).map((host) => `--${name}=${host}`));
+  const { allowPrograms, allowWrites } = readAllowed(parsed, cwd);
+  const userFlags = Object.entries({
+    'allow-host': parsed.values('allow-host'),
+    'ignore-host': parsed.values('ignore-host'),
+    'allow-program': allowPrograms,
+    'allow-write': allowWrites,
+  }).flatMap(([name, values]) => values.map((value) => `--${name}=${value}`));
   // The SDK's transport does not notice that its client has gone.
   const disconnected = new AbortController();
   process.stdin.once('close', () => disconnected.abort()).once('end', () => disconnected.abort());

@@ -26,7 +26,7 @@ export interface ToolCallContext {
 
 type CommandEvent =
   | { readonly type: 'message' | 'result'; readonly text: string }
-  | { readonly type: 'blocked' | 'planned' | 'started' | 'finished' }
+  | { readonly type: 'blocked' | 'refused' | 'planned' | 'started' | 'finished' }
   | {
       readonly type: 'progress';
       readonly finished: number;

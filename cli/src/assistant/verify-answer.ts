@@ -3,7 +3,7 @@
 import { describeFailureRate } from '../../../core/lab/failure-rate';
 import type { Place } from '../../../lab/history/place';
 import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
-import { namesHostFlags } from '../lab/blocked-hosts';
+import { namesAllowFlag } from '../lab/blocked';
 import { describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { describeDefaultScenarios } from '../verify/default-scenarios';
@@ -67,8 +67,8 @@ function nextStep({ verdict, reasons, checks, stopped }: JsonVerify): string {
     const guards = checks.flatMap(({ before, path }) => (before?.status === 'failed' && path ? path : []));
     return `Keep ${[...new Set(guards)].join(', ')} with the fix.`;
   }
-  if (reasons[0]?.kind === 'unknown' && namesHostFlags(reasons[0].message))
-    return 'If the blocked host cannot matter, run it again with `ignoreHosts`. Otherwise ask the user to allow it.';
+  if (reasons[0]?.kind === 'unknown' && namesAllowFlag(reasons[0].message))
+    return 'If a blocked host cannot matter, run it again with `ignoreHosts`. Otherwise ask the user to allow what was blocked.';
   if (reasons[0]?.kind === 'unknown')
     return reasons[0].repeat
       ? `Run it again with \`repeat: ${reasons[0].repeat}\`.`

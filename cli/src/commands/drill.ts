@@ -59,8 +59,9 @@ Without drill files, it watches the applications, cluster-wide names and members
 Flags override what a drill file says.
 
 This runs your code, with MIX_ENV=dev unless MIX_ENV is set, and with MIX_ENV=test for --from-tests. Ecto Repos use a
-scratch database, and files change only in a copy. Other machines are blocked, and so are this machine's services
-unless MIX_ENV=test. Ctrl-C stops it and reports the results so far. docs/lab/drill.md is the manual.
+scratch database, and the project's files change only in a copy. Programs, outside writes and other machines are blocked,
+and so are this machine's services unless MIX_ENV=test. Ctrl-C stops it and reports the results so far.
+docs/lab/drill.md is the manual.
 
 Scenarios:
 ${formatHelpColumns(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}

@@ -39,9 +39,9 @@ Usage: netsplit race [FLAG…] --from-tests [TEST_FILE[:LINE]…]
 
 FILE is a race file or a directory of them (default: test/netsplit/**/*.race.exs), or the directory of a project.
 
-This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database, and files change
-only in a copy. Other machines are blocked. This machine's services, such as Redis, are real if MIX_ENV=test. Ctrl-C
-stops it and reports the results so far. docs/lab/race.md is the manual.
+This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database, and the project's
+files change only in a copy. Programs, outside writes and other machines are blocked. This machine's services, such as
+Redis, are real if MIX_ENV=test. Ctrl-C stops it and reports the results so far. docs/lab/race.md is the manual.
 
 ${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
 

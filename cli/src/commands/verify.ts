@@ -17,9 +17,10 @@ Usage: netsplit verify [FLAG…] [FILE[:LINE]…] [--against REF]
 
 FILE is a race file, a drill file or a directory of them (default: test/netsplit), or the directory of a project.
 
-This runs both versions of your code, as race and drill do. Ecto Repos use a scratch database, and files change only
-in a copy. Other machines are blocked. This machine's services, such as Redis, are real in the test environment. Ctrl-C
-stops it and reports the results so far. docs/lab/verify.md is the manual.
+This runs both versions of your code, as race and drill do. Ecto Repos use a scratch database, and the project's
+files change only in a copy. Programs, outside writes and other machines are blocked. This machine's services, such as
+Redis, are real in the test environment. Ctrl-C stops it and reports the results so far.
+docs/lab/verify.md is the manual.
 
 Flags:
 ${describeFlags(verifyFlags)}

@@ -19,7 +19,7 @@ export function describeFunctionsToExplore({ functions, leftOut }: FunctionSurve
     ...functions.map((name) => `  ${oneLine(name)}`),
     ...(functions.length > 0
       ? [
-          'A fence stops new connections, programs and files outside the copy, but not a NIF or an open connection.',
+          'A fence stops new connections, programs and writes outside the copy, but not a NIF, or a connection or file that is open.',
           'Check this list. --explore-without removes a function.',
         ]
       : []),

@@ -1,7 +1,7 @@
 /** The next-step advice that ends a drill's terminal report. It is not sent as an event, so editors never show it. */
 import { joinWithAnd } from '../../../core/text/words';
 import { createPathFormatter } from '../files/shown-paths';
-import { blockedHostAdvice, namesHostFlags } from '../lab/blocked-hosts';
+import { blockedAdvice, namesAllowFlag } from '../lab/blocked';
 import { formatCommand, formatProjectCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
 import { abbreviateList } from '../lab/summary';
 import type { Report } from '../output/report';
@@ -25,7 +25,7 @@ export function nextStep(report: Report, drills: readonly JudgedDrill[], ending:
   if (findings.length > 0) return verify;
   const stop = firstStopReason(drills);
   if (stop) return stop.why === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
-  if (results.some(({ scenarios }) => scenarios.some(({ reason }) => namesHostFlags(reason)))) return blockedHostAdvice;
+  if (results.some(({ scenarios }) => scenarios.some(({ reason }) => namesAllowFlag(reason)))) return blockedAdvice;
   if (results.some(({ status }) => status === 'inconclusive')) return `Remove what made it inconclusive. ${again}`;
   if (results.every(({ status }) => status === 'not-run'))
     return parsed.has('shard') ? 'Without `--shard`, all drills run.' : 'Choose another `--scenario`.';

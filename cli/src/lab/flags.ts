@@ -24,6 +24,8 @@ export const budgetFlags = (parts: string): Flags => ({
 export const bootFlags: Flags = {
   'allow-host': { value: 'HOST[:PORT]', repeatable: true, help: 'let the application really use this host, or the Unix socket at a path' },
   'ignore-host': { value: 'HOST[:PORT]', repeatable: true, help: 'keep this host blocked, without making a scenario inconclusive' },
+  'allow-program': { value: 'NAME', repeatable: true, help: 'let the application start this program, which is not fenced' },
+  'allow-write': { value: 'PATH', repeatable: true, help: 'let the application really change this folder or file outside the project' },
   'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
   copy: { value: 'PATH', repeatable: true, help: 'copy this folder to the nodes, although it is large and git ignores it' },

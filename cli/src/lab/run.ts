@@ -1,10 +1,13 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
+
 import path from 'node:path';
 import { userCacheFolder } from '../../../host/user-folder';
+import type { BlockedAccess } from '../../../lab/history/fence';
 import type { LabOptions } from '../../../lab/lab';
 import { Failure } from '../failure';
 import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
+import { readAllowed } from './allowed';
 import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter, writeEvent } from './progress';
 
 const stopping = 'Stopping the nodes and cleaning up';
@@ -37,14 +40,20 @@ export async function runInLab<Event extends LabEvent, Result>(
       env,
       cache: userCacheFolder(env),
       copies: parsed.values('copy').map((file) => path.resolve(host.cwd, file)),
+      ...readAllowed(parsed, host.cwd),
       signal: controller.signal,
       progress: progress.message,
       status: progress.status,
       onEvent: (event) => (controller.signal.aborted && event.type === 'progress' ? undefined : progress.event(event)),
-      onBlocked: isEvents ? ({ host: blocked, from }) => writeEvent(host, { type: 'blocked', host: blocked, from }) : undefined,
+      onBlocked: isEvents ? (access) => writeEvent(host, blockedEvent(access)) : undefined,
     });
   } finally {
     process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('disconnect', interrupt);
     progress.clear();
   }
+}
+
+/** Scripts may rely on the `host` of a `blocked` event, so other accesses have their own type. */
+function blockedEvent({ host, program, folder, from }: BlockedAccess) {
+  return host ? { type: 'blocked', host, from } : { type: 'refused', program, folder, from };
 }

@@ -1,5 +1,5 @@
 /** The next-step advice that ends a race's terminal report. It is not sent as an event, so editors never show it. */
-import { blockedHostAdvice, namesHostFlags } from '../lab/blocked-hosts';
+import { blockedAdvice, namesAllowFlag } from '../lab/blocked';
 import { formatProjectCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
 import { findFixesAdvice } from './fix/next-command';
 import type { RaceSummary } from './summary';
@@ -13,7 +13,7 @@ export function nextStep({ race, report, results }: RaceSummary, ending: NextSte
   if (has('fixed')) return 'Review the edits, and commit them.';
   if (race.stopped === 'time-budget') return report.howToGoOn ?? 'Raise `--time-budget` to run the rest.';
   if (race.stopped) return 'Run it again for the rest.';
-  if (results.some(({ reason }) => namesHostFlags(reason))) return blockedHostAdvice;
+  if (results.some(({ reason }) => namesAllowFlag(reason))) return blockedAdvice;
   if (unchecked) return 'Name calls of your application with `--call`.';
   if (has('inconclusive')) return `Remove what made it inconclusive. ${rerunAdvice(ending)}`;
   if (has('info') && report.summary.info > 0) return 'Read what it found. With `--fail-on info`, such a finding fails the run.';

@@ -2,7 +2,7 @@
 import { describeFailureRate } from '../../../core/lab/failure-rate';
 import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
-import { blockedHostAdvice, namesHostFlags } from '../lab/blocked-hosts';
+import { blockedAdvice, namesAllowFlag } from '../lab/blocked';
 import { formatProjectCommand, type NextStepContext } from '../lab/next-command';
 import { abbreviateList, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
@@ -97,7 +97,7 @@ export function nextStep(
     const guards = run.before.checks.flatMap(({ status, place }) => (status === 'failed' && place ? shown(place.path) : []));
     return `${ending.parsed.has('no-tests') ? 'The tests did not run. ' : ''}Keep ${abbreviateList([...new Set(guards)], 3)} with the fix.${writeHint}`;
   }
-  if (reasons[0]?.kind === 'unknown' && namesHostFlags(reasons[0].message)) return blockedHostAdvice;
+  if (reasons[0]?.kind === 'unknown' && namesAllowFlag(reasons[0].message)) return blockedAdvice;
   if (reasons[0]?.kind === 'unknown')
     return reasons[0].repeat
       ? `Run it again with \`--repeat ${reasons[0].repeat}\`.`

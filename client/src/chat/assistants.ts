@@ -4,10 +4,12 @@ import { mcpShellName, mcpVariablesName, type Variables, variablesOf } from '../
 import { listOf } from '../lab/settings';
 import { allowRunSetting, mayAssistantsRun } from './run-consent';
 
+const allowingSettings = { 'lab.allowHosts': 'allow-host', 'lab.allowPrograms': 'allow-program', 'lab.allowWrites': 'allow-write' };
+
 const followedSettings = [
   allowRunSetting,
   'netsplit.lab.offline',
-  'netsplit.lab.allowHosts',
+  ...Object.keys(allowingSettings).map((name) => `netsplit.${name}`),
   'netsplit.lab.ignoreHosts',
   'netsplit.race.env',
   'netsplit.drill.env',
@@ -19,12 +21,13 @@ function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly
   const settings = workspace.getConfiguration('netsplit', folder);
   const [race, drill] = ['race.env', 'drill.env'].map((name) => variablesOf(settings.get(name)));
   // No dialog shows these runs' settings, and a clone or the assistant may have written the workspace's.
-  const allowed = listOf(settings.inspect('lab.allowHosts')?.globalValue);
-  const ignored = listOf(settings.get('lab.ignoreHosts'));
+  const allowed = Object.entries(allowingSettings).flatMap(([name, flag]) =>
+    listOf(settings.inspect(name)?.globalValue).flatMap((value) => (value ? `--${flag}=${value}` : [])),
+  );
+  const ignored = listOf(settings.get('lab.ignoreHosts')).map((host) => `--ignore-host=${host}`);
   const isOffline = settings.inspect('lab.offline')?.globalValue || settings.get('lab.offline');
-  const hosts = [...allowed.map((host) => `--allow-host=${host}`), ...ignored.map((host) => `--ignore-host=${host}`)];
   return {
-    flags: ['--allow-run', ...(isOffline ? ['--offline'] : []), ...hosts],
+    flags: ['--allow-run', ...(isOffline ? ['--offline'] : []), ...allowed, ...ignored],
     variables: { [mcpVariablesName]: JSON.stringify({ race, drill }) },
   };
 }

@@ -17,7 +17,7 @@ export function createExploreConsent(state: Memento, cli: LabCli): ConfirmCalls 
     if (!listing) return true;
     const detail = [
       listing.brief,
-      'A fence stops new connections, programs and files outside the project’s copy, but not a NIF or an open connection. To remove a function, add it to the setting netsplit.drill.exploreWithout.',
+      'A fence stops new connections, programs and writes outside the project’s copy, but not a NIF, or a connection or file that is open. To remove a function, add it to the setting netsplit.drill.exploreWithout.',
       `You are asked once for each function in ${invocation.cwd}.`,
     ].join('\n\n');
     const choices = ['Explore', ...(listing.brief === listing.whole ? [] : ['Cancel and List All'])];

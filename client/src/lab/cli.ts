@@ -55,15 +55,17 @@ export interface Progress extends Readonly<Record<'finished' | 'total' | 'remain
   readonly test?: string;
 }
 
-/** A connection that the fence blocked. `host` is a value for `--allow-host`, and `from` the line that made it. */
-export interface BlockedHost {
-  readonly host: string;
+/** An access that the fence blocked, with the value of the flag that would allow it. `from` is the line that made it. */
+export interface Blocked {
+  readonly host?: string;
+  readonly program?: string;
+  readonly folder?: string;
   readonly from?: string;
 }
 
 export type LabEvent<Result extends ScenarioResult, Whole extends Report> =
   | { readonly type: 'message'; readonly text: string }
-  | ({ readonly type: 'blocked' } & BlockedHost)
+  | ({ readonly type: 'blocked' | 'refused' } & Blocked)
   | { readonly type: 'planned'; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly id: string }
   | ({ readonly type: 'progress' } & Progress)

@@ -2,6 +2,7 @@
 import {
   CancellationError,
   type CancellationToken,
+  ConfigurationTarget,
   commands,
   type ExtensionContext,
   ProgressLocation,
@@ -12,6 +13,7 @@ import {
 import { variablesOf, verifyVariables } from '../../../core/lab/variables';
 import { joinWithAnd } from '../../../core/text/words';
 import { verifyArguments } from '../verify/settings';
+import type { Proposal } from './blocked';
 import type { Invocation, LabCli } from './cli';
 import { type Settings, settingsOf } from './settings';
 import { type RunKind, type Tool, type ToolName, tools } from './tools';
@@ -49,11 +51,11 @@ export function canRunApplication(cli: LabCli | undefined, subject: string | und
   return false;
 }
 
-function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'env'> {
+function readSettings(tool: RunKind, root: Uri, proposal: Proposal | undefined): Settings & Pick<Invocation, 'env'> {
   const settings = workspace.getConfiguration('netsplit', root);
   // A two-node test run uses `race.env`, because races run the same tests.
   const env = variablesOf(settings.get(tool === 'drill' ? 'drill.env' : 'race.env'));
-  return { ...settingsOf(tool, (setting) => settings.get(setting)), env };
+  return { ...settingsOf(tool, (setting) => proposal?.get(setting) ?? settings.get(setting)), env };
 }
 
 /** Asks the user, once, for consent to run the project. Returns the CLI invocation, or undefined if they decline or cancel. */
@@ -63,8 +65,15 @@ export function confirmRun(
   tool: RunKind,
   root: Uri,
   token?: CancellationToken,
+  proposal?: Proposal,
 ): Promise<Invocation | undefined> {
-  const asked: ConsentQuestion = { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' };
+  const asked: ConsentQuestion = {
+    ...tools[tool],
+    ...readSettings(tool, root, proposal),
+    proposal,
+    name: tool,
+    tool: tool === 'race' ? tool : 'drill',
+  };
   return askOnce(context, cli, root, asked, token);
 }
 
@@ -74,8 +83,9 @@ export async function confirmVerify(
   cli: LabCli,
   used: readonly ToolName[],
   root: Uri,
+  proposal?: Proposal,
 ): Promise<Invocation | undefined> {
-  const settings = { race: readSettings('race', root), drill: readSettings('drill', root) };
+  const settings = { race: readSettings('race', root, proposal), drill: readSettings('drill', root, proposal) };
   const variables = verifyVariables(used, { race: settings.race.env, drill: settings.drill.env });
   if ('conflict' in variables) {
     void window.showErrorMessage(
@@ -94,12 +104,15 @@ export async function confirmVerify(
     described: args.length > 0 ? [`Arguments from the settings: ${args.join(' ')}`] : [],
     args,
     env: variables.env,
+    proposal,
   });
 }
 
 interface ConsentQuestion extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool, 'question' | 'effect' | 'mixEnv'> {
   /** Part of the key under which the user's consent is stored. */
   readonly name: string;
+  /** It is part of the arguments already, and is saved if the run goes ahead. */
+  readonly proposal: Proposal | undefined;
 }
 
 /** Shows the consent dialog, unless the user has already accepted it for this project with the same environment and arguments. */
@@ -119,11 +132,11 @@ async function askOnce(
   if (workspaceState.get(key) !== terms) {
     const detail = [
       `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${effect}`,
-      `Ecto Repos use a scratch database, and other files are changed only in a copy. ${
+      `Ecto Repos use a scratch database, and the project’s files are changed only in a copy. ${
         mixEnv.includes('test')
           ? 'In the test environment, services on this machine, such as Redis, are real.'
           : 'Services on this machine are blocked.'
-      } Other machines are blocked. The setting netsplit.lab.allowHosts opens one. NIFs, programs and compilation can get past this.`,
+      } Other machines, programs and writes outside the project are blocked, unless the settings allow them. NIFs, compilation, development tools and allowed programs are not fenced.`,
       ...(args.includes('--offline') ? ['After its boot, a node also opens no connection and starts no program.'] : []),
       ...described,
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
@@ -135,6 +148,8 @@ async function askOnce(
   try {
     const progress = { location: ProgressLocation.Window, title: 'Reading your shell’s variables: waiting for its prompt' };
     const shell = await window.withProgress(progress, (_, progressToken) => cli.environment(root, token ?? progressToken));
+    for (const [setting, values] of asked.proposal ?? [])
+      await workspace.getConfiguration('netsplit', root).update(setting, values, ConfigurationTarget.WorkspaceFolder);
     return { tool, cwd: root.fsPath, args, env, shell };
   } catch (error) {
     if (!(error instanceof CancellationError)) void window.showErrorMessage((error as Error).message);

@@ -2,7 +2,7 @@
 import { type CancellationToken, Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import type { EarlyLine } from '../../webview/messages';
-import type { BlockedHost, LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
+import type { Blocked, LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
 import { resultFor } from './later-run';
 import type { FailureOf, Presenter, ResultOrigin } from './presenter';
@@ -24,7 +24,7 @@ export interface RunEventHandler<Event, Shown> {
   readonly outcome: {
     readonly findings: Shown[];
     readonly pages: Shown[];
-    readonly blocked: BlockedHost[];
+    readonly blocked: Blocked[];
     /** The lines on the scenarios that have ended so far. */
     readonly early: EarlyLine[];
     error?: string;
@@ -233,6 +233,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
           progress(event.text.startsWith('This runs') ? 'Starting' : event.text);
           return write(event.text);
         case 'blocked':
+        case 'refused':
           return void outcome.blocked.push(event);
         case 'planned':
           return plan(event.scenarios);

@@ -2,7 +2,7 @@
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
 import type { EarlyLine } from '../../webview/messages';
 import type { ConfirmCalls } from '../drill/explore-consent';
-import type { BlockedHost, Invocation, LabCli, Report, ScenarioResult } from './cli';
+import type { Blocked, Invocation, LabCli, Report, ScenarioResult } from './cli';
 import { rewordEventForEditor } from './events';
 import type { Job } from './jobs';
 import type { TrackRun } from './panel';
@@ -18,7 +18,7 @@ export interface JobOutcome {
   readonly showPage: (() => void) | undefined;
   readonly pages: readonly ResultOrigin[];
   readonly hasFinding: boolean;
-  readonly blocked: readonly BlockedHost[];
+  readonly blocked: readonly Blocked[];
   readonly error: string | undefined;
   readonly summary: string | undefined;
 }

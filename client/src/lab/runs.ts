@@ -13,7 +13,7 @@ import {
   workspace,
 } from 'vscode';
 import { askForDeploy, type Deploy } from '../drill/deploy';
-import { offerHosts } from './blocked-hosts';
+import { offerToAllow, type Proposal } from './blocked';
 import type { Invocation, LabCli } from './cli';
 import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
@@ -68,7 +68,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
   async function start(
     request: TestRunRequest,
     requestToken: CancellationToken | undefined,
-    { deploy: given, watcher, opensPage }: RunOptions & { opensPage?: true } = {},
+    { deploy: given, watcher, opensPage, proposal }: RunOptions & { opensPage?: true; proposal?: Proposal } = {},
   ): Promise<void> {
     const { include, exclude } = request;
     // Run All Tests has no `include`. It is meant for ExUnit, and must not start nodes and inject faults.
@@ -84,7 +84,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     const keyOf = (job: Job) => `${runKindOf(job)} ${job.project.id}`;
     const invocations = new Map<string, Invocation>();
     for (const [key, job] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
-      const invocation = await confirmRun(context, cli, runKindOf(job), rootOf(job.project), requestToken);
+      const invocation = await confirmRun(context, cli, runKindOf(job), rootOf(job.project), requestToken, proposal);
       if (!invocation) return;
       invocations.set(key, invocation);
     }
@@ -138,8 +138,8 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
           );
           endings[kind].push(ending);
           const again = new TestRunRequest(job.targets, undefined, profile);
-          void offerHosts(rootOf(job.project), ending.blocked, () =>
-            start(again, undefined, { deploy: deploys.get(job.project), opensPage: true }),
+          void offerToAllow(rootOf(job.project), ending.blocked, (proposed) =>
+            start(again, undefined, { deploy: deploys.get(job.project), opensPage: true, proposal: proposed }),
           );
         }
       });

@@ -13,8 +13,8 @@ import {
 } from 'vscode';
 import { isShownDrill } from '../../webview/drill/messages';
 import { isShownRace } from '../../webview/race/messages';
-import { offerHosts } from '../lab/blocked-hosts';
-import type { BlockedHost, Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
+import { offerToAllow, type Proposal } from '../lab/blocked';
+import type { Blocked, Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
 import { canRun, confirmVerify } from '../lab/consent';
 import { fileAndLineArgument } from '../lab/jobs';
 import { verifyCommand } from '../lab/panel';
@@ -58,14 +58,14 @@ export function registerVerify(parts: VerifyDependencies): Disposable {
   });
 }
 
-async function verify(parts: VerifyDependencies, request: Request): Promise<void> {
+async function verify(parts: VerifyDependencies, request: Request, proposal?: Proposal): Promise<void> {
   const { context, cli, controller, tree, runners, inTurn } = parts;
   const { targets, against, origin } = request;
   const [first] = targets;
   if (!first) return;
   const root = rootOf(first);
   const used = toolNames.filter((tool) => targets.some((item) => toolOf(item) === tool));
-  const settings = await confirmVerify(context, cli, used, root);
+  const settings = await confirmVerify(context, cli, used, root, proposal);
   if (!settings || !(await saveOpenFiles(root))) return;
 
   const name = `Verify my fix: ${targets.length === 1 ? first.label : projectOf(first).label}`;
@@ -105,10 +105,10 @@ async function verify(parts: VerifyDependencies, request: Request): Promise<void
       await tree.settled();
       if (token.isCancellationRequested) return;
       const args = [...targets.map(fileAndLineArgument), `--against=${against}`, ...settings.args];
-      const blocked: BlockedHost[] = [];
+      const blocked: Blocked[] = [];
       const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write }, blocked);
       if (!token.isCancellationRequested) conclude(result);
-      void offerHosts(root, blocked, () => verify(parts, request));
+      void offerToAllow(root, blocked, (proposed) => verify(parts, request, proposed));
     });
   } finally {
     page.end();
@@ -122,7 +122,7 @@ function runCli(
   invocation: Invocation,
   { token }: CancellationTokenSource,
   { report, write }: Readonly<Record<'report' | 'write', (text: string) => void>>,
-  blocked: BlockedHost[],
+  blocked: Blocked[],
 ): Thenable<VerifyReport | string> {
   return window.withProgress({ location: ProgressLocation.Window, title: 'Verify' }, async (progress) => {
     let result: VerifyReport | string = '';
@@ -134,7 +134,7 @@ function runCli(
       if (event.type === 'message') write(event.text);
       if (event.type === 'message' && !event.text.startsWith('This runs')) tell(event.text);
       if (event.type === 'progress') tell(progressText(event));
-      if (event.type === 'blocked') blocked.push(event);
+      if (event.type === 'blocked' || event.type === 'refused') blocked.push(event);
       if (event.type === 'error') result = event.message;
       if (event.type === 'report') result = event;
     };

@@ -98,8 +98,8 @@ defmodule MyApp.PeerCluster do
   def kill(cluster, node) do
     peer = Map.fetch!(cluster.peers, node)
     reference = Process.monitor(peer)
-    os_pid = call(cluster, node, :os, :getpid, [])
-    {_output, 0} = System.cmd("sh", ["-c", "kill -KILL #{os_pid}"])
+    # The VM exits at once: it stops no application, and writes out no buffer.
+    :peer.cast(peer, :erlang, :halt, [137, [flush: false]])
 
     receive do
       {:DOWN, ^reference, :process, ^peer, _reason} -> cluster
@@ -139,15 +139,7 @@ defmodule MyApp.PeerCluster do
   Stops all nodes and waits for them: `:peer.stop/1` may return while they still write files.
   """
   def stop(cluster) do
-    for node <- cluster.nodes do
-      try do
-        kill(cluster, node)
-      catch
-        :exit, _reason -> :ok
-      end
-    end
-
-    :ok
+    Enum.each(cluster.nodes, &kill(cluster, &1))
   end
 
   @doc "The nodes that a node is connected with."

@@ -66,7 +66,7 @@ export async function explore(
   const groups: NodeGroup[] = [];
   const passes = new Set<string>();
   const open = async (version: Version) => {
-    const fence = lab.newFence({ strict: { passes, isMadeUp: true }, hasOwnFiles: true });
+    const fence = lab.newFence({ strict: { passes, isMadeUp: true } });
     const group = await lab.openGroup(poolLimit, [...names.values()], 0, version === 'old' ? previous : undefined, fence);
     groups.push(group);
     const boot = async (label: string) => {

@@ -1,7 +1,7 @@
 /** Adjusts a scenario's result after the fence has blocked an outside access. */
 import { capitalize } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
-import { blockedAccessText, fenceAdvice } from '../../history/fence';
+import { allowFlagOf, blockedAccessText, fenceAdvice } from '../../history/fence';
 
 const exploreAdvice = 'Stub that in this Mix environment, or leave out the function with --explore-without.';
 
@@ -25,7 +25,7 @@ export function discountFenceFailures<Run extends Outcome>(events: readonly Dril
   if (met.length > 0 && run.failures.length > 0)
     return { ...run, failures: [], doubt: `${text(met)} What went wrong afterwards may follow from that. ${advice}` };
   if (blocksCalls) return { ...run, doubt: `${text(met)} ${advice}` };
-  // A connection that is missing since an earlier scenario may still be missed in this one.
-  const noted = met.filter(({ at, host }) => at >= from || host);
+  // What was blocked in an earlier scenario may still be missed in this one.
+  const noted = met.filter((event) => event.at >= from || allowFlagOf(event));
   return noted.length > 0 ? { ...run, notes: [...run.notes, `${text(noted)} ${fenceAdvice(noted, '')}`.trim()] } : run;
 }

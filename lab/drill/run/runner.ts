@@ -183,7 +183,7 @@ export class Runner {
     const { spec, previous } = this.drill;
     const isMadeUp = spec.explored !== undefined && !spec.write && !spec.put && !spec.observe && !spec.invariants?.length;
     const strict = spec.explored || this.lab.isOffline ? { passes: new Set(spec.passes), isMadeUp } : undefined;
-    const fence = this.lab.newFence({ strict, hasOwnFiles: strict !== undefined });
+    const fence = this.lab.newFence({ strict });
     const written = [spec.setup, spec.write, spec.put, spec.observe, spec.script, spec.explored ? undefined : spec.calls?.length];
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const oldVersion = roll?.from === 'old' ? previous : undefined;

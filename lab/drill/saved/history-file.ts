@@ -153,7 +153,16 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
   clock: object({ at: time, node: string, offsetMs: number }),
   look: object({ at: time, since: time, answered: strings, changed: z.record(string, look) }),
   report: object({ at: time, node: string, report }),
-  fence: object({ at: time, node: string, target: string, host: optional(string), from: optional(string), blocksCalls: boolean }),
+  fence: object({
+    at: time,
+    node: string,
+    target: string,
+    host: optional(string),
+    program: optional(string),
+    folder: optional(string),
+    from: optional(string),
+    blocksCalls: boolean,
+  }),
   setup: object({ at: time, node: string }),
   expected: object({ at: time, observed: observation }),
   write: object({

@@ -2,6 +2,7 @@
 import { excerpt, LabError } from '../../error';
 import type { NodeGroup } from '../../group';
 import type { DrillHistory, Holder, Label, Observation, Timeline } from '../../history/drill';
+import { allowFlagOf } from '../../history/fence';
 import { scriptLabel } from '../../history/script';
 import type { Version } from '../../history/versions';
 import type { MetAccess } from '../../nodes/fence';
@@ -125,13 +126,13 @@ export class Stage {
   }
 
   /** Records a blocked access once per target and scenario, however often a client retries. */
-  #onFence(node: Label, { target, host, from, isBoot }: MetAccess): void {
+  #onFence(node: Label, { isBoot, ...access }: MetAccess): void {
     const { isOffline, hasOwnCalls } = this.options;
-    const blocksCalls = (hasOwnCalls && host !== undefined) || (isOffline && !isBoot);
+    const blocksCalls = (hasOwnCalls && allowFlagOf(access) !== undefined) || (isOffline && !isBoot);
     const { events } = this.cluster;
     const since = events.slice(events.map(({ type }) => type).lastIndexOf('scenario') + 1);
-    if (!since.some((event) => event.type === 'fence' && event.target === target && event.blocksCalls === blocksCalls))
-      this.cluster.record({ type: 'fence', node, target, host, from, blocksCalls });
+    if (!since.some((event) => event.type === 'fence' && event.target === access.target && event.blocksCalls === blocksCalls))
+      this.cluster.record({ type: 'fence', node, ...access, blocksCalls });
   }
 
   /** Whether the cluster is unfit for further faults, which would only show the consequences of an earlier one. */

@@ -2,7 +2,7 @@
 
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { PathFormatter } from '../../files/shown-paths';
-import { blockedHostAdvice, namesHostFlags } from '../../lab/blocked-hosts';
+import { blockedAdvice, namesAllowFlag } from '../../lab/blocked';
 import type { Report } from '../../output/report';
 import { type SummaryOptions, storeFindingsOf } from './findings';
 
@@ -17,7 +17,7 @@ export function nextStep(report: Report, run: TestDrillReport, { rolling, netspl
     return `${again('--fix')} tries an edit for ${editable.store.name}, and applies it if your tests then pass. After your own fix, run ${rerun}.`;
   if (failures.length > 0) return `After your fix, run ${rerun}.`;
   if (stopped || tests.ran === 0) return `${again()} runs all tests.`;
-  if ([...tests.failing, ...tests.inconclusive].some(({ reason }) => namesHostFlags(reason))) return blockedHostAdvice;
+  if ([...tests.failing, ...tests.inconclusive].some(({ reason }) => namesAllowFlag(reason))) return blockedAdvice;
   if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;
   const missed = stores.find(({ status }) => status === 'not-crossed');
   if (missed) return `Add a test that writes ${missed.name} in one request and reads it in the next, then run ${again()}.`;

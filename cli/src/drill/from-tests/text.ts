@@ -6,7 +6,7 @@ import { countWithNoun, truncateLine } from '../../../../core/text/words';
 import type { Place } from '../../../../lab/history/place';
 import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/two-nodes/result';
 import type { PathFormatter } from '../../files/shown-paths';
-import { namesHostFlags } from '../../lab/blocked-hosts';
+import { namesAllowFlag } from '../../lab/blocked';
 import { abbreviateReasons } from '../../lab/summary';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
@@ -106,7 +106,7 @@ function coverageGapLines(
 ): readonly string[] {
   const byReason = (title: string, tests: readonly TestWithReason[]) => {
     const lineOf = ({ reason }: TestWithReason) =>
-      namesHostFlags(reason) ? reason : truncateLine(reason.trim().split('\n')[0] ?? '', 200);
+      namesAllowFlag(reason) ? reason : truncateLine(reason.trim().split('\n')[0] ?? '', 200);
     const groups = [...groupBy(tests, lineOf)].sort(([, a], [, b]) => b.length - a.length);
     const more = groups.slice(mostReasons).flatMap(([, own]) => own).length;
     return [

@@ -7,6 +7,8 @@ defmodule Netsplit.Control do
   and its result is sent with `Netsplit.JSON`.
   """
 
+  alias Netsplit.Fence.{Origin, Programs}
+
   @output :netsplit_output
 
   @doc "The entry point of a node."
@@ -19,18 +21,27 @@ defmodule Netsplit.Control do
   @doc "The entry point of a Mix task. Mix prunes the code path, so the agent is loaded first."
   @spec mix() :: term
   def mix do
-    directory = __MODULE__ |> :code.which() |> Path.dirname()
-    files = Enum.filter(File.ls!(directory), &String.ends_with?(&1, ".beam"))
-    :ok = :code.ensure_modules_loaded(Enum.map(files, &String.to_atom(Path.rootname(&1))))
+    load_agent()
     start()
     Netsplit.Compiler.load()
     Mix.start()
     Mix.CLI.main()
   end
 
+  @spec load_agent() :: :ok
+  def load_agent do
+    directory = __MODULE__ |> :code.which() |> Path.dirname()
+    files = Enum.filter(File.ls!(directory), &String.ends_with?(&1, ".beam"))
+    :ok = :code.ensure_modules_loaded(Enum.map(files, &String.to_atom(Path.rootname(&1))))
+  end
+
   @doc "Sends an event. It is written before this returns, so later messages cannot overtake it."
   @spec emit(atom | String.t(), term) :: :ok
-  def emit(name, data), do: write(%{event: name, data: data})
+  def emit(name, data) do
+    if Origin.peer?(),
+      do: Origin.call(__MODULE__, :emit, [name, data]),
+      else: write(%{event: name, data: data})
+  end
 
   @doc "Sends an event, and waits until the CLI calls `resume/1`."
   @spec pause(atom, term) :: :ok
@@ -140,7 +151,7 @@ defmodule Netsplit.Control do
     Enum.each(Process.get(:before_halt, []), & &1.())
 
     groups = for pid <- programs(%{}), do: " -#{pid}"
-    if groups != [], do: :os.cmd(~c"kill -9#{groups}")
+    if groups != [], do: Programs.for_lab(fn -> :os.cmd(~c"kill -9#{groups}") end)
   after
     :erlang.halt(0, flush: false)
   end

@@ -104,12 +104,9 @@ defmodule Netsplit.Files do
     original.(own.(command), Enum.map(arguments, own), options)
   end
 
-  @doc """
-  Maps the absolute paths inside an argument, as in `--out=PATH`, `-oPATH` or a shell's command.
-  Paths that start with one of `known` are found even if that contains a delimiter.
-  """
-  @spec map_paths_in(String.t(), [Path.t()], (Path.t() -> Path.t())) :: String.t()
-  def map_paths_in(text, known, map) do
+  # Maps the absolute paths inside an argument, as in `--out=PATH`, `-oPATH` or a shell's command.
+  # Paths that start with one of `known` are found even if that contains a delimiter.
+  defp map_paths_in(text, known, map) do
     known = Enum.sort_by(known, &byte_size/1, :desc)
     start = Enum.map_join(known, &(Regex.escape(&1) <> "|")) <> "/(?!/)"
     before = "(?:^|[#{@delimiters}=@])(?:-[a-zA-Z]|file://)?"

@@ -75,6 +75,8 @@ defmodule Mix.Tasks.Netsplit.Test do
   @spec run([String.t()]) :: :ok
   def run(_) do
     Process.register(self(), __MODULE__)
+    # As in the build, compilers such as elixir_make run without the fence.
+    Mix.Task.run("compile", [])
     Netsplit.Control.pause(:mix_paused, :started)
     Netsplit.Secrets.report_after(fn -> Mix.Task.run("app.config", []) end)
     Netsplit.Control.pause(:mix_paused, :loaded)

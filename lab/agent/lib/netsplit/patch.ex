@@ -14,8 +14,18 @@ defmodule Netsplit.Patch do
   """
   @spec wrap(module, [{atom, arity}], {module, atom}, charlist | nil) :: :ok
   def wrap(module, functions, hook, path \\ nil) do
-    load(module, functions, hook, path || :code.which(module))
-    :persistent_term.put(__MODULE__, Map.put(wrapped(), module, module.module_info(:md5)))
+    path = path || :code.which(module)
+    load(module, functions, hook, path)
+    patch = %{md5: module.module_info(:md5), arguments: {module, functions, hook, path}}
+    :persistent_term.put(__MODULE__, Map.put(wrapped(), module, patch))
+  end
+
+  @doc "The arguments of each call of `wrap/4` whose hook is in one of these modules."
+  @spec hooked_by([module]) :: [{module, [{atom, arity}], {module, atom}, charlist}]
+  def hooked_by(owners) do
+    for {_, %{arguments: {_, _, {owner, _}, _} = arguments}} <- wrapped(),
+        owner in owners,
+        do: arguments
   end
 
   @doc "Like `wrap/4`, for a module that may be replaced later."
@@ -56,7 +66,7 @@ defmodule Netsplit.Patch do
   @doc "Raises if a wrapped module has been replaced since."
   @spec verify() :: :ok
   def verify do
-    for {module, md5} <- wrapped(), module.module_info(:md5) != md5 do
+    for {module, %{md5: md5}} <- wrapped(), module.module_info(:md5) != md5 do
       raise "#{inspect(module)} was reloaded, so the lab can no longer isolate it."
     end
 

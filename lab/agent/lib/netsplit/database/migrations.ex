@@ -85,11 +85,12 @@ defmodule Netsplit.Database.Migrations do
     config = repo.config()
     dump = dump_path(repo, priv, structure)
 
+    load = fn ->
+      repo.__adapter__().structure_load(resolve_path(priv), Keyword.put(config, :dump_path, dump))
+    end
+
     File.exists?(dump) and
-      case repo.__adapter__().structure_load(
-             resolve_path(priv),
-             Keyword.put(config, :dump_path, dump)
-           ) do
+      case Netsplit.Fence.Programs.for_lab(load) do
         {:ok, _} -> true
         {:error, output} -> raise output
       end

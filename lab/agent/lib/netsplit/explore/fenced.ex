@@ -4,7 +4,7 @@ defmodule Netsplit.Explore.Fenced do
   """
 
   alias Netsplit.Explore.{Candidates, Trial}
-  alias Netsplit.Fence
+  alias Netsplit.Fence.Strict
 
   # Long enough for a one-second timer to fire.
   @late_effect_wait_ms 1_100
@@ -85,5 +85,5 @@ defmodule Netsplit.Explore.Fenced do
   end
 
   defp call_all_fences(function, arguments),
-    do: :erpc.multicall([node() | Node.list()], Fence, function, arguments, 5_000)
+    do: :erpc.multicall([node() | Node.list()], Strict, function, arguments, 5_000)
 end

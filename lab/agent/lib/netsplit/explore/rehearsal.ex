@@ -24,7 +24,7 @@ defmodule Netsplit.Explore.Rehearsal do
   @spec run([Candidates.t()], [map], boolean) :: map
   def run(candidates, preferred, deploy?) do
     world = World.new(preferred, deploy?)
-    if Netsplit.Fence.boot_accessed_outside?(), do: Fenced.learn_idle_access()
+    if Netsplit.Fence.Strict.boot_accessed_outside?(), do: Fenced.learn_idle_access()
     world = Enum.reduce(candidates, world, &try_candidate/2)
 
     # Retry the dropped candidates: a call may depend on one that was tried after it.

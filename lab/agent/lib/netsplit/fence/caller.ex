@@ -4,17 +4,22 @@ defmodule Netsplit.Fence.Caller do
   # The most that the runtime records. The default of 8 ends inside most HTTP clients.
   @depth 64
 
-  @doc "Makes `place/0` return this in the calling process, which acts for another."
-  @spec act_for(String.t() | nil) :: term
-  def act_for(place), do: Process.put(__MODULE__, {place})
+  @file_servers [:file_server, :file_io_server]
 
   @doc "Nil if no line of the user's is waiting for the access, as when a client reconnects."
   @spec place() :: String.t() | nil
-  def place do
-    case Process.get(__MODULE__) do
-      {place} -> place
-      nil -> with_deep_stacks(fn -> own_place(stack(self())) || waiting_place() end)
-    end
+  def place,
+    do: with_deep_stacks(fn -> own_place(stack(self())) || client_place() || waiting_place() end)
+
+  @doc "The frame that has asked `System` or `:erlang` to start a program."
+  @spec starter() :: Exception.stacktrace_entry() | nil
+  def starter do
+    {_, frames} = Process.info(self(), :current_stacktrace)
+
+    Enum.find(
+      frames,
+      &(elem(&1, 0) not in [__MODULE__, Netsplit.Fence.Programs, :erlang, System])
+    )
   end
 
   defp with_deep_stacks(find) do
@@ -23,18 +28,28 @@ defmodule Netsplit.Fence.Caller do
     tap(find.(), fn _ -> before == @depth or :erlang.system_flag(:backtrace_depth, before) end)
   end
 
+  # Unless a file is raw, another process opens it. The caller monitors or has spawned that one.
+  defp client_place do
+    with true <- Enum.any?(stack(self()), &(elem(&1, 0) in @file_servers)),
+         [parent: parent, monitored_by: clients] = Process.info(self(), [:parent, :monitored_by]),
+         local = Enum.filter([parent | clients], &(is_pid(&1) and node(&1) == node())),
+         [place] <- places_waiting_in(local, [:file | @file_servers]),
+         do: place,
+         else: (_ -> nil)
+  end
+
   # A client such as `:httpc` connects in a process of its own, while the caller waits in its code.
   defp waiting_place do
     with {module, _, _} <- Process.get(:"$initial_call"),
          {:ok, library} when library not in [:kernel, :stdlib, :elixir] <-
            :application.get_application(module),
-         [place] <- places_waiting_in(Application.spec(library, :modules)),
+         [place] <- places_waiting_in(Process.list(), Application.spec(library, :modules)),
          do: place,
          else: (_ -> nil)
   end
 
-  defp places_waiting_in(modules) do
-    for pid <- Process.list(),
+  defp places_waiting_in(pids, modules) do
+    for pid <- pids,
         place = own_place(Enum.drop_while(stack(pid), &(elem(&1, 0) not in modules))),
         uniq: true,
         do: place

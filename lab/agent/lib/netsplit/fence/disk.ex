@@ -1,176 +1,118 @@
 defmodule Netsplit.Fence.Disk do
   @moduledoc """
-  The file part of the fence: a write to a path outside the lab's folders, and every later access
-  to that path, goes to `Netsplit.Fence.Overlay`.
-
-  The strict fence also reports the write as blocked, except on paths that a boot, DETS or Mnesia
-  has written.
+  The file part of the fence: blocks a write outside the lab's folders, unless its folder is
+  allowed. No path is changed here, so the VM, its NIFs and its programs see the same files.
   """
 
   alias Netsplit.{Fence, Files}
-  alias Netsplit.Fence.Overlay
+  alias Netsplit.Fence.{Exemptions, Strict}
   alias Netsplit.Files.Copy
 
-  # How each function accesses its leading path arguments. `:name` and `:read_name` act on a
-  # symlink itself instead of its target.
-  @path_access %{
-    open: [:write],
-    write_file: [:write],
-    write_file_info: [:write],
-    copy: [:read, :write],
+  @typedoc "`:content` changes what a symlink points to, and `:name` the symlink itself."
+  @type change :: :content | :name
+
+  # What each function changes at its leading arguments.
+  @changes %{
+    open: [:content],
+    write_file: [:content],
+    write_file_info: [:content],
+    copy: [nil, :content],
     delete: [:name],
     del_dir: [:name],
     make_dir: [:name],
     rename: [:name, :name],
-    make_link: [:write, :name],
-    make_symlink: [:text, :name],
-    read_file: [:read],
-    read_file_info: [:read],
-    read_link_info: [:read_name],
-    read_link: [:read_name],
-    read_link_all: [:read_name],
-    list_dir: [:read],
-    list_dir_all: [:read],
-    set_cwd: [:read]
+    make_link: [:content, :name],
+    make_symlink: [nil, :name]
   }
   @devices ~w(/dev/null /dev/zero /dev/tty /dev/stdout /dev/stderr)
   @max_links 40
 
-  @spec intercepted_functions() :: [atom]
-  def intercepted_functions, do: Map.keys(@path_access)
+  # They hold the files of many programs, so a report never advises allowing one of them.
+  @common_folders ~w(/ /tmp /var /var/tmp /var/lib /var/log /var/run /run /opt /srv /mnt /etc)
+  @common_in_home ["." | ~w(.cache .config .local .local/share .local/state Library Documents)]
 
-  @spec start(%{:writable => [Path.t()], :outside => Path.t(), atom => term}) :: :ok
-  def start(%{writable: writable, outside: outside}) do
-    Overlay.start(outside)
-    :persistent_term.put(__MODULE__, Enum.map(writable, &resolve_path(&1, true)))
+  @spec intercepted_functions() :: [atom]
+  def intercepted_functions, do: Map.keys(@changes)
+
+  @spec start(Fence.settings()) :: :ok
+  def start(%{writable: writable, folders: allowed}) do
+    in_home = Enum.map(@common_in_home, &Path.join(System.get_env("HOME", "/"), &1))
+
+    folders =
+      for {kind, paths} <- [
+            own: writable ++ Exemptions.files(),
+            allowed: allowed,
+            common: @common_folders ++ in_home
+          ],
+          into: %{},
+          do: {kind, Enum.map(paths, &resolve_path(&1, true))}
+
+    :persistent_term.put(__MODULE__, folders)
   end
+
+  defp folders(kind), do: Map.fetch!(:persistent_term.get(__MODULE__), kind)
 
   @spec call(:prim_file, atom, [term]) :: term
-  def call(:prim_file, name, [path]) when name in [:list_dir, :list_dir_all] do
-    case Overlay.refresh() && resolve_path(path, true) do
-      real when is_binary(real) -> list(real, name)
-      _ -> apply(:prim_file, name, [path])
-    end
+  def call(:prim_file, function, arguments) do
+    changes = if reads_only?(function, arguments), do: [], else: @changes[function]
+
+    refused = fn {change, name} -> change && refusal(function, change, name) end
+
+    Enum.find_value(Enum.zip(changes, arguments), refused) ||
+      apply(:prim_file, function, arguments)
   end
 
-  def call(:prim_file, name, arguments) do
-    uses = if read_only_open?(name, arguments), do: [:read], else: @path_access[name]
-    {paths, rest} = Enum.split(arguments, length(uses))
-    led = for {use, path} <- Enum.zip(uses, paths), do: route_path(use, path, name)
-    Enum.find(led, &match?({:error, _}, &1)) || apply(:prim_file, name, led ++ rest)
-  end
-
-  defp list(path, function) do
-    if outside?(path) and not Overlay.diverted?(path),
-      do: Overlay.list(path, function),
-      else: apply(:prim_file, function, [Overlay.locate(path)])
-  end
-
-  @doc "Replaces the diverted paths in a program's argument or command with those of their copies."
-  @spec for_program(word) :: word when word: term
-  def for_program(word) do
-    with true <- Overlay.refresh(),
-         text when is_binary(text) <- path_to_string(word),
-         known = Enum.filter(Overlay.diverted_paths(), &String.contains?(text, &1)),
-         led when led != text <- Files.map_paths_in(text, known, &route_path(:read, &1, :open)) do
-      if is_binary(word), do: led, else: String.to_charlist(led)
-    else
-      _ -> word
-    end
-  end
-
-  @doc "Where to create a Unix socket."
-  @spec path_to_create(Path.t()) :: Path.t()
-  def path_to_create(path), do: route_path(:name, path, :bind)
-
-  @doc "Where to reach a Unix socket: in the copy, if a VM of the lab has created it there."
-  @spec socket_path(Path.t()) :: Path.t()
-  def socket_path(path), do: route_path(:read, path, :connect)
-
-  @spec in_lab?(Path.t()) :: boolean
-  def in_lab?(path), do: not outside?(resolve_path(path, true))
-
-  defp read_only_open?(:open, [_, modes]),
+  defp reads_only?(:open, [_, modes]),
     do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
 
-  defp read_only_open?(_name, _arguments), do: false
+  defp reads_only?(_function, _arguments), do: false
 
-  defp route_path(:text, name, _function), do: name
+  @spec in_lab?(Path.t()) :: boolean
+  def in_lab?(path), do: Files.within?(resolve_path(path, true), folders(:own))
 
-  defp route_path(use, name, _function) when use in [:read, :read_name] do
-    case Overlay.refresh() && resolve(name, use == :read) do
-      {path, via_copy?} ->
-        if via_copy? or Overlay.diverted?(path), do: Overlay.locate(path), else: name
-
-      _ ->
-        name
+  @doc "The result of a write that may not go ahead, or else nil."
+  @spec refusal(atom, change, term) :: {:error, atom} | nil
+  def refusal(function, change, name) do
+    with false <- path_to_string(name) in @devices,
+         path when is_binary(path) <- resolve_path(name, change == :content),
+         false <- Files.within?(path, folders(:own)) do
+      failure(function, path) || if admit(function, path) == :refused, do: {:error, :eacces}
+    else
+      _ -> nil
     end
   end
 
-  defp route_path(use, name, function) do
-    Overlay.refresh()
-
-    case path_to_string(name) not in @devices && resolve(name, use == :write) do
-      {path, via_copy?} ->
-        cond do
-          outside?(path) -> divert(path, function)
-          via_copy? -> path
-          true -> name
-        end
-
-      _ ->
-        name
+  # A write that fails anyway is not reported. `File.mkdir_p/1` and `File.rm_rf/1` make many.
+  defp failure(function, path) do
+    case {function, Copy.stat(path)} do
+      {:make_dir, %{}} -> {:error, :eexist}
+      {removal, nil} when removal in [:delete, :del_dir] -> {:error, :enoent}
+      {_, nil} -> if missing?(Path.dirname(path)), do: {:error, :enoent}
+      _ -> nil
     end
   end
 
-  defp outside?(path), do: not Files.within?(path, :persistent_term.get(__MODULE__))
+  defp missing?(path), do: :prim_file.read_link_info(path) == {:error, :enoent}
 
-  # Returns the path to use, or the error of the operation.
-  defp divert(path, function) do
-    found = Copy.stat(Overlay.locate(path))
-    real_directory? = match?(%{type: :directory}, found) and not Overlay.diverted?(path)
+  defp admit(function, path) do
+    parent = Path.dirname(path)
+    folder = if parent in folders(:common), do: path, else: parent
+    target = if folder == path, do: "write to #{path}", else: "write in #{folder}"
 
     cond do
-      function == :make_dir and found != nil ->
-        {:error, :eexist}
-
-      function in [:delete, :del_dir] and found == nil ->
-        {:error, :enoent}
-
-      not real_directory? or function == :rename or empty_removal?(path, function) ->
-        expected? = report(path, function)
-
-        if Overlay.ensure_directory(Path.dirname(path)) do
-          Overlay.copy_up(path, function not in [:delete, :write_file])
-          Overlay.record(path, expected?)
-        end
-
-        Overlay.in_copy(path)
-
-      function == :del_dir ->
-        {:error, :eexist}
-
-      # Any other operation on a directory fails, or changes only its mode or times.
-      true ->
-        tap(Overlay.in_copy(path), fn _ -> Overlay.ensure_directory(path) end)
+      not allowed?(function, path) -> Fence.block(target, %{folder: folder})
+      Strict.on?() and dets_or_mnesia?(path) -> :permitted
+      true -> Fence.admit(:write, target)
     end
   end
 
-  defp empty_removal?(path, function),
-    do: function == :del_dir and Overlay.list(path, :list_dir_all) == {:ok, []}
-
-  # Returns whether the write is expected, so that the next one to this path is too.
-  defp report(path, function) do
-    target = "write in #{Path.dirname(path)}"
-
-    expected? =
-      not Fence.strict?() or Overlay.expected?(path) or Fence.starting?() or dets_or_mnesia?(path)
-
-    # A new directory holds no data.
-    unless expected? or Fence.permitted?(target) or function == :make_dir, do: Fence.block(target)
-    expected?
+  # An allowed folder may be created with its parents.
+  defp allowed?(function, path) do
+    Files.within?(path, folders(:allowed)) or
+      (function == :make_dir and Enum.any?(folders(:allowed), &Files.within?(&1, [path])))
   end
 
+  # They write at times of their own, and stop if they cannot.
   defp dets_or_mnesia?(path) do
     case {Process.get(:"$initial_call"), :application.get_env(:mnesia, :dir)} do
       {{:dets, _, _}, _} -> true
@@ -184,36 +126,26 @@ defmodule Netsplit.Fence.Disk do
   is not a file name.
   """
   @spec resolve_path(term, boolean) :: Path.t() | nil
-  def resolve_path(name, follow?), do: with({path, _} <- resolve(name, follow?), do: path)
-
-  # Also tells whether the way leads through the copy. If so, the system would resolve `name` to
-  # another file, since it sees only the real symlinks and directories.
-  defp resolve(name, follow?) do
+  def resolve_path(name, follow?) do
     with text when is_binary(text) and text != "" <- path_to_string(name),
          {:ok, directory} <- :prim_file.get_cwd() do
-      walk("/", segments(text, directory), %{
-        follow?: follow?,
-        links: @max_links,
-        via_copy?: false
-      })
+      walk("/", segments(text, directory), follow?, @max_links)
     else
       _ -> nil
     end
   end
 
-  defp walk(at, [], way), do: {at, way.via_copy?}
-  defp walk(at, ["." | names], way), do: walk(at, names, way)
-  defp walk(at, [".." | names], way), do: walk(Path.dirname(at), names, way)
-  defp walk(at, [name], %{follow?: false} = way), do: walk(Path.join(at, name), [], way)
+  defp walk(at, [], _follow?, _links), do: at
+  defp walk(at, ["." | names], follow?, links), do: walk(at, names, follow?, links)
+  defp walk(at, [".." | names], follow?, links), do: walk(Path.dirname(at), names, follow?, links)
+  defp walk(at, [name], false, _links), do: Path.join(at, name)
 
-  defp walk(at, [name | names], way) do
+  defp walk(at, [name | names], follow?, links) do
     next = Path.join(at, name)
-    place = Overlay.locate(next)
-    way = %{way | via_copy?: way.via_copy? or place != next}
 
-    case way.links > 0 and :prim_file.read_link_all(place) do
-      {:ok, link} -> walk("/", segments(link, at) ++ names, %{way | links: way.links - 1})
-      _ -> walk(next, names, way)
+    case links > 0 and :prim_file.read_link_all(next) do
+      {:ok, link} -> walk("/", segments(link, at) ++ names, follow?, links - 1)
+      _ -> walk(next, names, follow?, links)
     end
   end
 

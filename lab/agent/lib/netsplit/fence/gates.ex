@@ -8,7 +8,7 @@ defmodule Netsplit.Fence.Gates do
   covers `open_port/2` and code loading.
   """
 
-  alias Netsplit.Fence.{Disk, Network, Overlay, Programs}
+  alias Netsplit.Fence.{Disk, Network, Programs, Sockets}
   alias Netsplit.Rewrite
 
   # Each function is intercepted in arities 1 to 5, because they differ between OTP releases.
@@ -41,7 +41,7 @@ defmodule Netsplit.Fence.Gates do
   @spec install() :: :ok
   def install do
     # Preload these: the code server runs the hooks too, and cannot load a module while doing so.
-    own = [Netsplit.Fence, Disk, Network, Overlay, Programs, Rewrite, Netsplit.JSON]
+    own = [Netsplit.Fence, Disk, Network, Programs, Sockets, Rewrite, Netsplit.JSON]
     :ok = :code.ensure_modules_loaded(own ++ [:beam_lib, :binary, :sets, :maps, Map, Atom])
     agent = :filename.dirname(:code.which(__MODULE__))
     {:ok, files} = :prim_file.list_dir(agent)

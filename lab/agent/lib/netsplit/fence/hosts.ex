@@ -9,12 +9,26 @@ defmodule Netsplit.Fence.Hosts do
   @type socket_type :: :stream | :dgram
 
   @loopback_names ~w(localhost 127.0.0.1 ::1 0.0.0.0 ::)
+  @proxy_variables ~w(http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY)
+  @epmd_port 4369
 
   @doc "Creates the table of looked-up names. The caller owns it, so it must live as long as the VM."
-  @spec start(Netsplit.Fence.settings()) :: :ok
-  def start(settings) do
+  @spec start() :: :ok
+  def start do
     :ets.new(__MODULE__, [:named_table, :public])
-    :persistent_term.put(__MODULE__, Map.take(settings, [:allowed, :ignored, :isMachineOpen]))
+    Enum.each(@proxy_variables, &unset_unless_allowed/1)
+  end
+
+  # A proxy leads to every other machine.
+  defp unset_unless_allowed(variable) do
+    with value when value != nil <- System.get_env(variable),
+         false <- settings().allowed != [] and allowed_proxy?(value),
+         do: System.delete_env(variable)
+  end
+
+  defp allowed_proxy?(value) do
+    %{host: host, port: port} = URI.parse(if value =~ "://", do: value, else: "http://" <> value)
+    Enum.any?(resolve(host || ""), &allowed?({&1, port}))
   end
 
   @doc "`:closed` means that nothing listens at this address of this machine."
@@ -32,12 +46,14 @@ defmodule Netsplit.Fence.Hosts do
     end
   end
 
-  @doc "Whether every address of this machine is certainly open. An ignored host may be one of them."
-  @spec machine_open?() :: boolean
-  def machine_open?, do: settings().isMachineOpen and settings().ignored == []
+  @doc "Whether a server of this machine listens there that is neither the lab's nor epmd."
+  @spec foreign_server?(term) :: boolean
+  def foreign_server?({_host, @epmd_port}), do: false
 
-  @spec any_allowed?() :: boolean
-  def any_allowed?, do: settings().allowed != []
+  def foreign_server?(address) do
+    local?(address) and not Listeners.in_lab?(:stream, address) and
+      not Listeners.vacant?(:stream, address)
+  end
 
   @spec allowed?(term) :: boolean
   def allowed?(address),
@@ -123,5 +139,5 @@ defmodule Netsplit.Fence.Hosts do
 
   def local?(_address), do: false
 
-  defp settings, do: :persistent_term.get(__MODULE__)
+  defp settings, do: Netsplit.Fence.settings()
 end

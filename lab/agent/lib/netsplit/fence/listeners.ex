@@ -16,7 +16,7 @@ defmodule Netsplit.Fence.Listeners do
   defp watch(files \\ %{}) do
     receive do
       {socket, file} ->
-        watch(Map.put(files, :inet.monitor(socket), file))
+        watch(Map.put(files, monitor(socket), file))
 
       {:DOWN, monitor, _, _, _} ->
         :prim_file.delete(files[monitor])
@@ -24,8 +24,11 @@ defmodule Netsplit.Fence.Listeners do
     end
   end
 
+  defp monitor(socket) when is_port(socket), do: Port.monitor(socket)
+  defp monitor(socket), do: :socket.monitor(socket)
+
   @doc "Announces a bound socket to all VMs of the lab."
-  @spec add(:inet.socket(), Hosts.socket_type(), Hosts.address()) :: term
+  @spec add(port | :socket.socket(), Hosts.socket_type(), Hosts.address()) :: term
   def add(socket, type, {host, port}) do
     {directory, watcher} = :persistent_term.get(__MODULE__)
     file = "#{directory}/#{prefix(type, host, port)}#{:erlang.unique_integer([:positive])}"
@@ -35,10 +38,12 @@ defmodule Netsplit.Fence.Listeners do
 
   @doc "Whether a VM of the lab listens there. A socket in the lab's folders may be a program's."
   @spec in_lab?(Hosts.socket_type(), Hosts.address()) :: boolean
-  def in_lab?(_type, {:local, <<first, _::binary>> = path}) when first != 0,
-    do: Disk.in_lab?(path)
+  def in_lab?(type, {:local, <<first, _::binary>> = path}) when first != 0,
+    do: Disk.in_lab?(path) or announced?(type, {:local, path})
 
-  def in_lab?(type, {host, port}) do
+  def in_lab?(type, address), do: announced?(type, address)
+
+  defp announced?(type, {host, port}) do
     prefixes = for bound <- covering(host), do: prefix(type, bound, port)
     all = Path.dirname(elem(:persistent_term.get(__MODULE__), 0))
     files = Enum.flat_map(list(all), &list(Path.join(all, &1)))

@@ -5,7 +5,7 @@ defmodule Netsplit.Fence.Network do
   """
 
   alias Netsplit.Fence
-  alias Netsplit.Fence.{Disk, Hosts, Listeners}
+  alias Netsplit.Fence.{Disk, Hosts, Listeners, Origin, Sockets}
 
   @spec call(module, atom, [term]) :: term
   def call(:inet_gethost_native, name, [host | _] = arguments) do
@@ -16,7 +16,7 @@ defmodule Netsplit.Fence.Network do
       not is_list(text) or text in [~c"localhost", own] or
         match?({:ok, _}, :inet.parse_address(text))
 
-    if known? or Fence.admit("look up #{text}") != :refused do
+    if known? or Fence.admit(:open, "look up #{text}") != :refused do
       with {:ok, {:hostent, _, _, _, _, ips}} = found when not known? <-
              apply(:inet_gethost_native, name, arguments),
            do: tap(found, fn _ -> Hosts.remember("#{text}", ips) end)
@@ -25,8 +25,8 @@ defmodule Netsplit.Fence.Network do
     end
   end
 
-  def call(module, :bind, [socket, address | rest]) do
-    result = apply(module, :bind, [socket, map_path(address, &Disk.path_to_create/1) | rest])
+  def call(module, :bind, [socket, address | _] = arguments) do
+    result = refusal_to_bind(normalize(address)) || apply(module, :bind, arguments)
     if type(socket) == :dgram, do: announce(socket)
     result
   end
@@ -36,10 +36,8 @@ defmodule Netsplit.Fence.Network do
     apply(module, :listen, arguments)
   end
 
-  def call(module, name, [socket | rest]) do
-    rest = Enum.map(rest, fn argument -> map_path(argument, &Disk.socket_path/1) end)
-    refusal(module, name, socket, rest) || apply(module, name, [socket | rest])
-  end
+  def call(module, name, [socket | rest]),
+    do: refusal(module, name, socket, rest) || apply(module, name, [socket | rest])
 
   @doc """
   Whether a command to a port is a datagram that the fence drops. Up to OTP 25, StatsD clients such
@@ -63,26 +61,16 @@ defmodule Netsplit.Fence.Network do
   defp command_address(_command), do: nil
 
   # A Unix socket is a file, unless its name is abstract.
-  defp map_path({:local, path}, map), do: {:local, map_file(path, map)}
+  defp refusal_to_bind({:local, <<first, _::binary>> = path}) when first != 0,
+    do: Disk.refusal(:bind, :name, path)
 
-  defp map_path(%{family: :local, path: path} = address, map),
-    do: %{address | path: map_file(path, map)}
-
-  defp map_path(other, _map), do: other
-
-  defp map_file(path, map) do
-    case IO.chardata_to_string(path) do
-      <<first, _::binary>> = file when first != 0 -> map.(file)
-      _abstract -> path
-    end
-  end
+  defp refusal_to_bind(_address), do: nil
 
   defp announce(socket) do
     {module, public} =
       if is_port(socket), do: {:prim_inet, socket}, else: {:prim_socket, {:"$socket", socket}}
 
-    with false <- Hosts.machine_open?(),
-         {:ok, name} <- module.sockname(socket),
+    with {:ok, name} <- module.sockname(socket),
          {_, _} = address <- normalize(name),
          do: Listeners.add(public, type(socket), address)
   end
@@ -105,26 +93,23 @@ defmodule Netsplit.Fence.Network do
 
   defp refusal_to_send(socket) do
     cond do
-      Fence.muted?(socket) -> :ok
-      Fence.may_send?(socket) -> nil
+      Sockets.muted?(socket) -> :ok
+      Sockets.may_send?(socket) -> nil
       true -> {:error, :eacces}
     end
   end
 
   defp refusal_at(socket, name, address) do
     type = type(socket)
-    own? = Fence.server?(address) or (Fence.exempt?() and Hosts.local?(address))
+    own? = Sockets.server?(address) or (Fence.exempt?() and Hosts.local?(address))
 
-    case if(own?,
-           do: :open,
-           else: admit(socket, name, address)
-         ) do
+    case if(own?, do: :open, else: admit(socket, name, address)) do
       :open ->
         nil
 
       # Drop a datagram silently, as a network may: its sender expects no error.
       _ when type == :dgram ->
-        tap(:ok, fn _ -> if name == :connect, do: Fence.mute(socket) end)
+        tap(:ok, fn _ -> if name == :connect, do: Sockets.mute(socket) end)
 
       :closed ->
         {:error, if(match?({:local, _}, address), do: :enoent, else: :econnrefused)}
@@ -149,10 +134,11 @@ defmodule Netsplit.Fence.Network do
       end
 
     if verdict == :open do
-      strict = Fence.admit(target, %{harmless: harmless})
+      strict = Fence.admit(:open, target, %{harmless: harmless})
+      if strict != :refused and type == :stream, do: report_if_shared(address, host)
 
       if strict == :boot and name not in [:sendto, :sendmsg],
-        do: Fence.track_boot_socket(socket, "send to " <> place)
+        do: Sockets.opened_at_boot(socket, "send to " <> place)
 
       if strict == :refused, do: :blocked, else: :open
     else
@@ -160,10 +146,13 @@ defmodule Netsplit.Fence.Network do
     end
   end
 
-  @doc "The addresses of a server. A Unix socket has port 0."
-  @spec addresses(%{host: String.t(), port: non_neg_integer}) :: [Hosts.address()]
-  def addresses(%{host: path, port: 0}), do: [{:local, path}]
-  def addresses(%{host: host, port: port}), do: for(ip <- Hosts.resolve(host), do: {ip, port})
+  # Parallel scenarios would share that server. A peer is left out, since it dials other peers,
+  # which listen before they have a fence to announce it.
+  defp report_if_shared(address, host) do
+    if not Origin.peer?() and Fence.first?({:reached, address}) and
+         Hosts.foreign_server?(address),
+       do: Netsplit.Control.emit(:server_reached, host)
+  end
 
   defp destinations(:prim_socket, :connect, [_ref, address]), do: [address]
   defp destinations(:prim_socket, :sendto, [_data, %{} = address | _]), do: [address]

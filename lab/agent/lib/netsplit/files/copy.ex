@@ -83,12 +83,9 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  @doc """
-  Copies a file unless the target exists, or the copy is `stale?` when it is complete. It goes
-  through a temporary file, because another process or VM may be copying or reading the target.
-  """
-  @spec copy_file(Path.t(), Path.t(), File.Stat.t(), (() -> boolean)) :: term
-  def copy_file(source, target, stat, stale? \\ fn -> false end) do
+  # Copies a file unless the target exists. It goes through a temporary file, because another
+  # process or VM may be copying or reading the target.
+  defp copy_file(source, target, stat) do
     partial = "#{target}.#{:os.getpid()}.#{:erlang.unique_integer([:positive])}"
 
     with {:ok, from} <- :prim_file.open(source, [:read, :binary]),
@@ -97,7 +94,7 @@ defmodule Netsplit.Files.Copy do
       Enum.each([from, to], &:prim_file.close/1)
       info = File.Stat.to_record(%{stat(partial) | mode: stat.mode, mtime: stat.mtime})
       :prim_file.write_file_info(partial, info, time: :posix)
-      unless stale?.(), do: publish(partial, target)
+      publish(partial, target)
       :prim_file.delete(partial)
     end
   end
