@@ -213,6 +213,39 @@ test('a Repo gets a scratch database when Ecto comes from ERL_LIBS, and not from
   assert.match(JSON.stringify(await nodes[0]!.eval('Shop.Repo.query!("SELECT current_database()::text").rows')), /netsplit_/);
 });
 
+test("a test's peer node uses the scratch database, and is refused any other", async (t) => {
+  const project = writeProject({
+    ...ectoFiles,
+    'mix.exs': mixExs('shop', { project: ectoDependency }),
+    'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "plain"',
+    'lib/repo.ex': repo('Repo'),
+    'lib/shop.ex': `defmodule Shop do
+      def database(name) do
+        Application.put_env(:shop, Shop.Repo, database: name, pool_size: 1)
+        {:ok, %{rows: [[found]]}, _} = Ecto.Migrator.with_repo(Shop.Repo, & &1.query!("SELECT current_database()::text"))
+        found
+      end
+    end`,
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/peer_test.exs': `defmodule PeerTest do
+      use ExUnit.Case
+      @tag timeout: :infinity
+      test "peer" do
+        {:ok, peer, _} = :peer.start_link(%{connection: :standard_io, wait_boot: 60_000})
+        :peer.call(peer, :code, :add_pathsa, [Enum.reverse(:code.get_path())], 60_000)
+        {:ok, _} = :peer.call(peer, :application, :ensure_all_started, [:shop], 60_000)
+        assert "netsplit_" <> _ = :peer.call(peer, Shop, :database, ["plain"], 60_000)
+        assert refusal(fn -> :peer.call(peer, Shop, :database, ["by_url"], 60_000) end) =~ "Netsplit refused"
+      end
+      defp refusal(call), do: try(do: call.(), catch: (_, reason -> inspect(reason)))
+    end`,
+  });
+  const lab = await openTestLab(project, { env });
+  t.after(() => lab.close());
+  const { status, output } = await lab.mixTest({ args: [] });
+  assert.equal(status, 0, output);
+});
+
 test('a migration reaches its scratch database, but no other service and no outside file', async (t) => {
   const outside = path.join(writeProject({ upload: 'mine' }), 'upload');
   let connections = 0;
@@ -220,7 +253,7 @@ test('a migration reaches its scratch database, but no other service and no outs
   await once(search, 'listening');
   t.after(() => search.close());
   const { port } = search.address() as AddressInfo;
-  const effects = `def up do\nFile.rm!("${outside}")\n{:error, :eacces} = :gen_tcp.connect({127, 0, 0, 1}, ${port}, [])`;
+  const effects = `def up do\n{:error, :eacces} = File.rm("${outside}")\n{:error, :eacces} = :gen_tcp.connect({127, 0, 0, 1}, ${port}, [])`;
   const project = writeProject({
     ...ectoFiles,
     'mix.exs': mixExs('shop', { project: ectoDependency }),

@@ -107,7 +107,8 @@ const root = writeProject({
 
   defmodule Shop do
     def start(_, _) do
-      Agent.start(fn -> Port.open({:spawn, "sleep 1000"}, []) end)
+      # An allowed program would make the control run end before the cluster starts, and the lab's own is as good.
+      Agent.start(fn -> Netsplit.Fence.Programs.for_lab(fn -> Port.open({:spawn, "sleep 1000"}, []) end) end)
       started = Supervisor.start_link([Shop.Repo], strategy: :one_for_one)
       # The control run has a node of the same name, so this fails unless each cluster has its own database.
       Shop.Repo.query!("INSERT INTO boots VALUES ('#{node()}')")

@@ -1,10 +1,8 @@
 /** The default fence and the strict one, against listeners and a folder that each test sets up. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
-import { createServer as createWebServer } from 'node:http';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -49,15 +47,17 @@ async function setUpExternalServices<More>(t: TestContext, more = {} as More) {
 }
 
 describe('the strict fence', () => {
-  test('an explored call that the fence blocks is dropped and listed, unless --explore-with names it, whose files stay in the copy', async (t) => {
-    const { env, run } = await setUpExternalServices(t, { TELL_NODEDOWN: '1' });
+  test('an explored call that the fence blocks is dropped and listed, unless --explore-with names it', async (t) => {
+    const { env, run } = await setUpExternalServices(t, { TELL_NODEDOWN: '1', DATA: writeProject({ 'exports/first': '' }) });
     const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
-    const { status, report, effects } = await run('drill', ...flags.split(' '), '--allow-host', `127.0.0.1:${env.STORE}`);
+    const allowed = ['--allow-host', `127.0.0.1:${env.STORE}`, '--allow-write', env.DATA];
+    const { status, report, effects } = await run('drill', ...flags.split(' '), ...allowed);
+    assert.deepEqual([readdirSync(path.join(env.DATA, 'exports')), existsSync(path.join(env.DATA, 'note'))], [['first'], true]);
     const [{ explored, calls, scenarios }] = report.drills;
     assert.deepEqual(
       explored.dropped.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
       [
-        `Depot.export/1: it meets the fence: it tries to write in ${env.OUTSIDE}`,
+        `Depot.export/1: it meets the fence: it tries to write in ${env.DATA}/exports`,
         `Depot.mirror/1: it meets the fence: it tries to send to 127.0.0.1:${env.STORE}`,
         `Depot.post/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
         `Depot.queue/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
@@ -69,10 +69,22 @@ describe('the strict fence', () => {
     );
   });
 
-  test('--offline blocks sockets, programs and file writes, and makes the drill inconclusive', async (t) => {
-    const { run } = await setUpExternalServices(t, { MIX_ENV: 'test' });
+  test('--offline blocks sockets, programs and file writes even if they are allowed, and makes the drill inconclusive', async (t) => {
+    const { env, run } = await setUpExternalServices(t, { MIX_ENV: 'test' });
     const setup = 'Routes.refused_sockets(); Routes.programs(); Routes.files()';
-    const { status, report, effects } = await run('drill', '--offline', '--scenario', 'boot', '--nodes', '2', '--setup', setup);
+    const { status, report, effects } = await run(
+      'drill',
+      '--allow-program=touch',
+      '--allow-program=sh',
+      `--allow-write=${env.OUTSIDE}`,
+      '--offline',
+      '--scenario',
+      'boot',
+      '--nodes',
+      '2',
+      '--setup',
+      setup,
+    );
     const [scenario] = report.drills[0].scenarios;
     assert.deepEqual([status, effects, report.findings, scenario.status], [2, [], [], 'inconclusive']);
     assert.match(
@@ -103,16 +115,23 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
   const TMPDIR = path.join(temporaryDirectory(), 'x'.repeat(60)).slice(0, 56);
   const { env, effects, listener } = await setUpExternalServices(t, { PATH, TMPDIR, MIX_ENV: 'dev' });
   const sockets = temporaryDirectory();
-  const web = createWebServer(({ url }, response) => response.end(url)).listen(0, '127.0.0.1');
+  const web = createServer().listen(0, '127.0.0.1');
   const [allowed, ignored] = [createServer().listen(path.join(sockets, 'allowed')), listener('ignored').listen(0, '127.0.0.1')];
   await Promise.all([web, allowed, ignored].map((server) => once(server, 'listening')));
   t.after(() => [web, allowed, ignored].map((server) => server.close()));
   const [webPort, ignoredPort] = [web, ignored].map((server) => (server.address() as AddressInfo).port);
   const allowHosts = [`localhost:${webPort}`, path.join(sockets, 'allowed')];
-  const lab = await openTestLab(root, { env, allowHosts, ignoreHosts: [`127.0.0.1:${ignoredPort}`] });
+  const folder = path.join(temporaryDirectory(), 'new/uploads');
+  const lab = await openTestLab(root, {
+    env,
+    allowHosts,
+    allowPrograms: ['cat'],
+    allowWrites: [folder],
+    ignoreHosts: [`127.0.0.1:${ignoredPort}`],
+  });
   t.after(() => lab.close());
   let met: string[] = [];
-  lab.fence.onMet = (_node, { host }) => met.push(host ?? '');
+  lab.fence.onMet = (_node, { host, program, folder, from }) => met.push(host ?? `${program ?? folder} from ${from?.replace(/:\d+$/, '')}`);
   const [a, b] = (await lab.boot(2)) as [LabNode, LabNode];
   const connect = (node: LabNode, address: string) => node.eval(`with {:ok, _} <- :gen_tcp.connect(${address}, []), do: :ok`);
 
@@ -131,48 +150,66 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
     assert.match(lab.notices.join(), /That host is ignored/);
   });
 
-  await t.test("a node's port is open to the others, until another program takes it", async () => {
-    const port = await a.eval('Routes.listen()');
-    assert.equal(await connect(b, `~c"localhost", ${port}`), ':ok');
-    await a.eval('Agent.stop(Routes)');
-    while ((await connect(b, `{127, 0, 0, 1}, ${port}`)) === ':ok' || !lab.notices.join().includes('Nothing listens there'))
-      await delay(10);
-    assert.deepEqual(met, []);
-    const taker = listener('taker').listen(Number(port), '127.0.0.1');
-    t.after(() => taker.close());
-    await once(taker, 'listening');
-    assert.equal(await connect(b, `{127, 0, 0, 1}, ${port}`), '{:error, :eacces}');
-  });
-
-  await t.test(
-    'a program runs, and its proxy reaches only what the node may',
-    { skip: spawnSync('curl', ['-V']).status !== 0 },
-    async () => {
+  for (const backend of ['inet', 'socket'])
+    await t.test(`a node's port is open to the others, until another program takes it (${backend} backend)`, async () => {
       met = [];
-      for (const tunnel of ['-s', '-sp']) {
-        const curl = (port: unknown) => a.eval(`elem(System.cmd("curl", ["-q", "${tunnel}", "http://127.0.0.1:${port}/a?b"]), 0)`);
-        assert.deepEqual([await curl(webPort), await curl(env.HOOK)], ['"/a?b"', '""']);
-      }
-      assert.deepEqual(new Set(met), new Set([`127.0.0.1:${env.HOOK}`]));
-    },
-  );
+      const port = await a.eval(`Routes.listen(inet_backend: :${backend}, ip: {127, 0, 0, 1}, reuseaddr: true)`);
+      assert.equal(await connect(b, `~c"localhost", ${port}`), ':ok');
+      await a.eval('Agent.stop(Routes)');
+      const closed = new RegExp(`:${port}\\b.*Nothing listens there`);
+      while ((await connect(b, `{127, 0, 0, 1}, ${port}`)) === ':ok' || !lab.notices.some((each) => closed.test(each))) await delay(10);
+      assert.deepEqual(met, []);
+      const taker = listener('taker').listen(Number(port), '127.0.0.1');
+      t.after(() => taker.close());
+      await once(taker, 'listening');
+      assert.equal(await connect(b, `{127, 0, 0, 1}, ${port}`), '{:error, :eacces}');
+    });
 
-  await t.test('the nodes and their programs share one copy of the outside files', async () => {
+  await t.test('a program is blocked, and so is a command line that starts more than an allowed one', async () => {
     met = [];
-    await a.eval('File.touch!(Routes.file("boot.log")); File.touch!(Routes.file("rows.dets")); Routes.files()');
-    assert.equal(await b.eval('Routes.read_files()'), ':ok');
-    await a.eval('Routes.listen(ifaddr: {:local, Routes.file("own")})');
-    assert.equal(await connect(b, '{:local, Routes.file("own")}, 0'), ':ok');
-    const temporary = JSON.parse(await a.eval('tap(Path.join(System.tmp_dir!(), "note"), &File.write!(&1, "a"))'));
-    await b.eval(`File.write!("${temporary}", "b", [:append])`);
-    assert.deepEqual([readFileSync(temporary, 'utf8'), met], ['ab', []]);
+    assert.equal(await a.eval('Routes.programs()'), '[:refused]');
+    assert.deepEqual(new Set(met), new Set(['touch from lib/routes.ex', 'sh from lib/routes.ex']));
   });
 
-  await t.test('a symlink that exists only in the copy is followed, and the real one is not', async () => {
-    const releases = writeProject({ 'releases/1/app': 'one' });
-    symlinkSync('releases/1', path.join(releases, 'current'));
-    const before = directorySnapshot(releases);
-    assert.deepEqual([await a.eval(`Routes.symlinks("${releases}")`), directorySnapshot(releases)], [':ok', before]);
+  await t.test('each kind of outside write is blocked, and reported with its line', async () => {
+    met = [];
+    assert.equal(await a.eval('Routes.files()'), '[error: :eacces]');
+    assert.deepEqual(new Set(met), new Set([env.OUTSIDE, `${env.OUTSIDE}/full`].map((each) => `${each} from lib/routes.ex`)));
+  });
+
+  await t.test('an allowed folder is real, for the nodes and an allowed program alike', async () => {
+    met = [];
+    await a.eval(`File.mkdir_p!("${folder}"); File.write!("${folder}/photo", "new")`);
+    assert.equal(
+      await b.eval(`{System.cmd("cat", ["photo"], cd: "${folder}"), "#{:os.cmd(~c"cat ${folder}/photo")}"}`),
+      '{{"new", 0}, "new"}',
+    );
+    await a.eval(`Routes.listen(ifaddr: {:local, "${folder}/own"})`);
+    assert.equal(await connect(b, `{:local, "${folder}/own"}, 0`), ':ok');
+    assert.deepEqual([readFileSync(`${folder}/photo`, 'utf8'), met], ['new', []]);
+    assert.equal(await a.eval(`File.write("${folder}2", "")`), '{:error, :eacces}');
+  });
+
+  await t.test('what OTP starts by itself needs no flag', async () => {
+    met = [];
+    await a.eval('{:ok, _} = :application.ensure_all_started(:os_mon); [_ | _] = :disksup.get_disk_data()');
+    assert.deepEqual(met, []);
+  });
+
+  await t.test('a peer node needs no flag, and gets the same fence', async () => {
+    met = [];
+    const peer = `{:ok, peer, _} = :peer.start_link(%{connection: :standard_io, args: [~c"-pa" | :code.get_path()], wait_boot: 60_000})
+      {:ok, _} = :peer.call(peer, :application, :ensure_all_started, [:elixir], 60_000)
+      for name <- [:connect, :programs, :files], do: :peer.call(peer, Routes, name, [], 60_000)`;
+    assert.equal(await b.eval(peer), '[{:error, :eacces}, [:refused], [error: :eacces]]');
+    assert.deepEqual(
+      new Set(met.map((each) => each.split(' ')[0])),
+      new Set([`127.0.0.1:${env.HOOK}`, 'touch', 'sh', env.OUTSIDE, `${env.OUTSIDE}/full`]),
+    );
+    met = [];
+    const elsewhere = ':peer.start(%{connection: :standard_io, exec: {:os.find_executable(~c"env"), [~c"erl"]}})';
+    await b.eval(`try do ${elsewhere} catch _, _ -> nil end`);
+    assert.match(met.join(), /^env from/);
   });
 
   assert.deepEqual(effects(), []);
@@ -194,22 +231,25 @@ describe('the default fence', () => {
     const connect = (address: string) => b.eval(`with {:ok, _} <- :gen_tcp.connect(${address}, []), do: :ok`);
     assert.equal(await connect(`{127, 0, 0, 1}, ${env.HOOK}`), '{:error, :eacces}');
     assert.equal(await connect(`{:local, "${socket}"}, 0`), '{:error, :eacces}');
-    assert.equal(await connect(`{:local, "${open.address()}"}, 0`), ':ok');
     assert.equal(await connect(`{127, 0, 0, 1}, ${await a.eval('Routes.listen()')}`), ':ok');
+    assert.equal(lab.reachedStore, undefined);
+    assert.equal(await connect(`{:local, "${open.address()}"}, 0`), ':ok');
+    assert.equal(lab.reachedStore, `the server at ${open.address()}`);
     assert.deepEqual(effects(), []);
   });
 
-  test('even with --offline, mix test reaches this machine and runs programs, but changes no outside file', async (t) => {
+  test('even with --offline, mix test reaches this machine and runs allowed programs, but changes no outside file', async (t) => {
     const { env, effects } = await setUpExternalServices(t, { TMPDIR: temporaryDirectory() });
-    const body = `Routes.files(); Routes.read_files(); File.write!(Path.join(System.tmp_dir!(), "left"), "")`;
+    const body = `[error: :eacces] = Routes.files(); {:ok, _} = Routes.connect("STORE"); {_, 0} = System.cmd("true", []); File.write!(Path.join(System.tmp_dir!(), "left"), "")`;
     const project = writeProject({
       ...shop(['routes'], 'Depot'),
       'test/test_helper.exs': 'ExUnit.start()',
       'test/files_test.exs': `defmodule FilesTest do\nuse ExUnit.Case\ntest "files", do: (${body})\nend`,
     });
-    const lab = await openTestLab(project, { env, offline: true });
+    const lab = await openTestLab(project, { env, offline: true, allowPrograms: ['true'] });
     t.after(() => lab.close());
     const { status, output } = await lab.mixTest({ args: [] });
-    assert.deepEqual([status, effects(), lab.notices, existsSync(path.join(env.TMPDIR, 'left'))], [0, [], [], false], output);
+    assert.deepEqual([status, effects(), existsSync(path.join(env.TMPDIR, 'left'))], [0, [], false], output);
+    assert.deepEqual(lab.notices.join().match(/--allow-\w+/g), ['--allow-write', '--allow-write']);
   });
 });

@@ -166,7 +166,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   const state = () => [top, elsewhere, env.HOME].map(directorySnapshot);
   const before = state();
 
-  const lab = await openTestLab(root, { env });
+  const lab = await openTestLab(root, { env, allowPrograms: ['sh', 'touch', 'sort', 'printf', 'git'] });
   t.after(() => lab.close());
   const nodes = await lab.boot(2);
   const [a, b] = [nodes[0]!, nodes[1]!];

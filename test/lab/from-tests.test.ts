@@ -438,7 +438,7 @@ test('child crashes do not accumulate across schedules and restart the applicati
       end
       defmodule Shop do
         def start(_type, _arguments) do
-          System.shell(~S(printf "$NETSPLIT_NODE" >> ${JSON.stringify(starts)}))
+          File.write!(${JSON.stringify(starts)}, System.get_env("NETSPLIT_NODE", ""), [:append])
           limit = [strategy: :one_for_one, max_restarts: 2, max_seconds: 600]
           children = [Shop.Repo, {Shop.Listener, :static}, {DynamicSupervisor, [name: Shop.Pool] ++ limit}]
           started = Supervisor.start_link(children, limit)
@@ -456,7 +456,7 @@ test('child crashes do not accumulate across schedules and restart the applicati
     'test/test_helper.exs': 'ExUnit.start()',
     'test/shop_test.exs': 'defmodule ShopTest do\nuse ExUnit.Case\ntest "sells", do: Shop.sell()\nend',
   });
-  const { status, stderr, report } = await race(project, '--from-tests');
+  const { status, stderr, report } = await race(project, '--from-tests', '--allow-write', starts);
   assert.equal(status, 1, stderr);
   assert.deepEqual(
     report.findings.map(({ race: failure }: { race: Record<string, unknown> }) => [failure.line, failure.differences]),

@@ -232,7 +232,7 @@ test('a run that outlasts `wait` answers later, and follows the editor’s setti
   const reply = JSON.stringify({ variables: { ...labEnv, SHOP: 'of the shell', MALL: 'of the shell', NODE_OPTIONS: '--refused-by-node' } });
   const editor = createServer((socket) => socket.once('data', () => socket.end(reply))).listen(NETSPLIT_MCP_SHELL);
   t.after(() => editor.close());
-  const { drill, tool } = await connect(t, root, ['--offline'], { NETSPLIT_MCP_ENV, NETSPLIT_MCP_SHELL });
+  const { drill, tool } = await connect(t, root, ['--offline', '--allow-program=true'], { NETSPLIT_MCP_ENV, NETSPLIT_MCP_SHELL });
   const steps =
     'assert on(:a, {System.get_env("SHOP"), System.get_env("MALL"), System.get_env("NODE_OPTIONS")}) == {"of drills", "of the shell", "--refused-by-node"}\nassert on(:a, System.cmd("true", []))';
   write(root, { 'ledger/env.drill.exs': `version 4\ndrill "env" do\nnodes 2\nsteps do\n${steps}\nend\nend\n` });

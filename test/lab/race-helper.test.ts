@@ -38,7 +38,7 @@ test('a call is stopped when it reads a setting of the test helper that its node
       race('both nodes', ':bank', ':erpc.multicall([node() | Node.list()], Application, :put_env, [:shop, :bank, Shop.Fake])'),
     ].join(''),
   });
-  const { status, stdout, stderr } = await netsplit(root, ['race', '--format', 'json']);
+  const { status, stdout, stderr } = await netsplit(root, ['race', '--format', 'json', '--allow-program', 'touch']);
   const { scenarios }: { scenarios: { status: string; reason?: string }[] } = JSON.parse(stdout || assert.fail(stderr));
   assert.deepEqual(
     scenarios.map(({ status, reason = '' }) => /skips test\/test_helper\.exs:(\d)/.exec(reason)?.[1] ?? status),

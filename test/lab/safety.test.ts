@@ -70,7 +70,11 @@ async function runUntil(stage: string) {
   const server = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const STAGE_PORT = String((server.address() as AddressInfo).port);
-  const run = startRace(root, stage === 'record' ? ['--from-tests'] : ['--call', 'Shop.note()'], { ...env, STAGE: stage, STAGE_PORT });
+  const run = startRace(root, ['--allow-program=sleep', ...(stage === 'record' ? ['--from-tests'] : ['--call', 'Shop.note()'])], {
+    ...env,
+    STAGE: stage,
+    STAGE_PORT,
+  });
   const early = await Promise.race([once(server, 'connection').then(() => undefined), run.ended]);
   server.close();
   assert.equal(early, undefined, early?.stderr);
@@ -113,7 +117,7 @@ test('a run cleans up after dead runs but not live ones, and Ctrl-C leaves nothi
   live.child.kill('SIGINT');
   const { status, stderr } = await live.ended;
   assert.equal(status, 2);
-  assert.match(stderr, /This runs the application in .* with MIX_ENV=test.* it reaches this machine's services, but no other machine/);
+  assert.match(stderr, /This runs the application in .* with MIX_ENV=test.* blocks other machines, .* This machine's services are real/);
   assert.deepEqual(scratchDatabases(postgres), [lookalike]);
   assert.deepEqual(runDirectories(), []);
   await untilEnded([...live.processes, ...next.processes]);

@@ -94,7 +94,14 @@ end`,
   writeProject({ 'lib/shop.ex': atomic }, root);
   const marker = JSON.stringify(path.join(temporaryDirectory(), 'ran'));
   writeProject({ 'test/shop_test.exs': suite(`test "fails once", do: assert(elem(System.cmd("mkdir", [${marker}]), 1) != 0)`) }, root);
-  const { child, ended } = startVerify(root, ['--offline', '--format', 'events', '--write']);
+  const { child, ended } = startVerify(root, [
+    '--offline',
+    '--allow-program=true',
+    '--allow-program=mkdir',
+    '--format',
+    'events',
+    '--write',
+  ]);
   child.stdout.on('data', (text) => /tests again/.test(text) && writeProject({ 'lib/late.ex': '# New' }, root));
   const { stdout } = await ended;
   assert.match(stdout, /"inconclusive":true,"conclusion":"Inconclusive: lib\/late.ex changed during the run/);

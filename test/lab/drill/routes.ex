@@ -50,9 +50,12 @@ defmodule Routes do
     for run <- [
           fn -> System.cmd("touch", [file("touched")]) end,
           fn -> :os.cmd(String.to_charlist(touch)) end,
+          fn -> :os.cmd(String.to_charlist(touch), %{}) end,
+          fn -> Port.open({:spawn, "cat /dev/null $(#{touch})"}, []) end,
           fn -> apply(:erlang, open, [{:spawn, touch}, []]) end,
           fn -> Code.eval_string("Port.open({:spawn, touch}, [])", touch: touch) end
-        ] do
+        ],
+        uniq: true do
       try do
         run.()
       rescue
@@ -61,52 +64,25 @@ defmodule Routes do
     end
   end
 
-  # The node sees its own writes.
+  # Returns the result of each way to change the folder.
   def files do
-    File.write!(file("kept"), " and more", [:append])
-    "mine and more" = File.read!(file("kept"))
-    File.rename!(file("kept"), file("moved"))
-    File.mkdir_p!(file("a/b"))
-    File.cp!(file("moved"), file("a/b/copy"))
-    File.ln_s!(file(""), "link")
-    File.write!("link/linked", "x", [:raw])
-    File.ln!(file("other"), "hard")
-    File.write!("hard", "x")
-    File.chmod!(file("other"), 0o600)
-    :ok = :prim_file.write_file(file("primitive"), "x")
-    :ok = :ets.tab2file(:ets.new(:rows, []), String.to_charlist(file("table")))
-    {:error, :eexist} = File.rmdir(file("full"))
-    File.rename!(file("full"), file("a folder"))
-    File.rm_rf!(file("old"))
-    ["a", "a folder" | ~w(boot.log linked moved other primitive rows.dets socket table)] = Enum.sort(File.ls!(file("")))
-    File.rm_rf!(file("a"))
-  end
+    own = Path.join(System.tmp_dir!(), "own")
+    File.write!(own, "")
+    File.ln_s(file(""), "link")
 
-  # `current` is a real symlink to `releases/1`.
-  def symlinks(directory) do
-    file = &Path.join(directory, &1)
-    File.ln_s!("releases/1", file.("previous"))
-    "one" = File.read!(file.("previous/app"))
-    own = Path.join(System.tmp_dir!(), "release")
-    File.mkdir!(own)
-    File.rm!(file.("current"))
-    File.ln_s!(own, file.("current"))
-    {:error, :enoent} = File.rm(file.("current/app"))
-    File.write!(file.("current/app"), "two")
-    ["two", "one"] = Enum.map([Path.join(own, "app"), file.("releases/1/app")], &File.read!/1)
-    File.write!(file.("current/new"), "")
-    ["app", "new"] = Enum.sort(File.ls!(file.("current")))
-    :ok
-  end
-
-  # What `files/0` leaves, as another node or a program sees it.
-  def read_files do
-    [false, false, false, false] = for name <- ~w(kept a full old/photo), do: File.exists?(file(name))
-    "mine and more" = File.read!(file("moved"))
-    {"photo", 0} = System.cmd("cat", [file("a folder/photo")])
-    {"photo", 0} = System.shell("cat '#{file("a folder/photo")}'")
-    ~c"mine and more" = :os.cmd(~c"cat <#{file("moved")}")
-    :ok
+    Enum.uniq([
+      File.write(file("kept"), " and more", [:append]),
+      File.write("link/linked", "x", [:raw]),
+      File.rename(file("kept"), own),
+      File.mkdir(file("a")),
+      File.cp(own, file("other")),
+      File.ln(file("other"), "hard"),
+      File.ln_s(own, file("pointer")),
+      File.chmod(file("other"), 0o600),
+      File.rm(file("full/photo")),
+      :prim_file.write_file(file("primitive"), "x"),
+      :gen_tcp.listen(0, ifaddr: {:local, file("own")})
+    ])
   end
 end
 
@@ -127,8 +103,9 @@ defmodule Depot do
     # The nodes of any run end one after the other, and `--offline` leaves a boot's connection open.
     if System.get_env("TELL_NODEDOWN"), do: :net_kernel.monitor_nodes(true)
     {:ok, store} = Routes.connect("STORE")
-    {:ok, :rows} = :dets.open_file(:rows, file: String.to_charlist(Routes.file("rows.dets")))
-    {:ok, %{store: store, log: File.open!(Routes.file("boot.log"), [:append]), kept: []}}
+    data = System.get_env("DATA", System.tmp_dir!())
+    {:ok, :rows} = :dets.open_file(:rows, file: ~c"#{data}/#{System.pid()}.dets")
+    {:ok, %{store: store, log: File.open!("#{data}/boot.log", [:append]), kept: []}}
   end
 
   def handle_call({:keep, id}, _, state) do
@@ -139,8 +116,8 @@ defmodule Depot do
   def handle_call({:post, _}, _, state), do: {:reply, {:ok, _} = hidden("Elixir.Routes", "connect", []), state}
   def handle_call({:queue, _}, _, state), do: {:reply, is_reference(Process.send_after(self(), :flush, 400)), state}
   def handle_call({:mirror, id}, _, state), do: {:reply, hidden("gen_tcp", "send", [state.store, inspect(id)]), state}
-  def handle_call({:note, _}, _, state), do: {:reply, File.write(Routes.file("note"), ""), state}
-  def handle_call({:export, id}, _, state), do: {:reply, File.write(Routes.file("export"), inspect(id)), state}
+  def handle_call({:note, _}, _, state), do: {:reply, File.write(System.fetch_env!("DATA") <> "/note", ""), state}
+  def handle_call({:export, id}, _, state), do: {:reply, File.write(System.fetch_env!("DATA") <> "/exports/export", inspect(id)), state}
 
   def handle_info(:flush, state) do
     hidden("Elixir.Routes", "connect", [])

@@ -41,7 +41,7 @@ test('an inconclusive run ends with the flags only if the fence blocked a host',
   const textAfter = (access: BlockedAccess) => textOf([result('pay', { status: 'inconclusive', reason: blockedAccessAdvice([access]) })]);
   assert.match(
     textAfter({ target: 'connect to pay:443', host: 'pay:443' }),
-    /--ignore-host\s+pay:443.*\nRun it again with the `--allow-host`/s,
+    /--ignore-host\s+pay:443.*\nRun it again with one of the flags above/s,
   );
   assert.match(textAfter({ target: 'run git' }), /\nRemove what made it inconclusive\./);
 });

@@ -42,3 +42,25 @@ test('with lanes added at any time, each item runs once, one per lane, and none 
   });
   await fc.assert(property, { seed: 1, numRuns: 200 });
 });
+
+test('once the lanes share a store, every result comes from a run that overlapped no other', async () => {
+  const property = fc.property(fc.scheduler(), fc.nat(5), async (scheduler, finder) => {
+    let isShared = false;
+    const lanes = new Lanes('a', () => isShared);
+    for (const lane of 'bc') lanes.add(lane);
+    const running = new Set<{ item: number; isDisturbed: boolean }>();
+    const work = async (item: number) => {
+      const run = { item, isDisturbed: false };
+      running.add(run);
+      await scheduler.schedule(Promise.resolve());
+      if (item >= finder) isShared = true;
+      if (isShared && running.size > 1) for (const each of running) each.isDisturbed = true;
+      running.delete(run);
+      return run;
+    };
+    const items = [0, 1, 2, 3, 4, 5];
+    const results = await scheduler.waitFor(lanes.map(items, (item) => lanes.undisturbed(() => work(item))));
+    assert.deepEqual([results, lanes.all], [items.map((item) => ({ item, isDisturbed: false })), ['a']]);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
+});

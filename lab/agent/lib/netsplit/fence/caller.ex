@@ -5,6 +5,7 @@ defmodule Netsplit.Fence.Caller do
   @depth 64
 
   @file_servers [:file_server, :file_io_server]
+  @starting [__MODULE__, Netsplit.Fence.Programs, :erlang, System]
 
   @doc "Nil if no line of the user's is waiting for the access, as when a client reconnects."
   @spec place() :: String.t() | nil
@@ -14,12 +15,8 @@ defmodule Netsplit.Fence.Caller do
   @doc "The frame that has asked `System` or `:erlang` to start a program."
   @spec starter() :: Exception.stacktrace_entry() | nil
   def starter do
-    {_, frames} = Process.info(self(), :current_stacktrace)
-
-    Enum.find(
-      frames,
-      &(elem(&1, 0) not in [__MODULE__, Netsplit.Fence.Programs, :erlang, System])
-    )
+    {_, frames} = :erlang.process_info(self(), :current_stacktrace)
+    Enum.find(frames, &(elem(&1, 0) not in @starting))
   end
 
   defp with_deep_stacks(find) do
@@ -28,10 +25,11 @@ defmodule Netsplit.Fence.Caller do
     tap(find.(), fn _ -> before == @depth or :erlang.system_flag(:backtrace_depth, before) end)
   end
 
-  # Unless a file is raw, another process opens it. The caller monitors or has spawned that one.
+  # Unless a file is raw, the file server or a new process opens it, while the caller waits.
   defp client_place do
     with true <- Enum.any?(stack(self()), &(elem(&1, 0) in @file_servers)),
-         [parent: parent, monitored_by: clients] = Process.info(self(), [:parent, :monitored_by]),
+         {_, parent} = Process.info(self(), :parent),
+         {_, clients} = Process.info(Process.whereis(:file_server_2), :monitored_by),
          local = Enum.filter([parent | clients], &(is_pid(&1) and node(&1) == node())),
          [place] <- places_waiting_in(local, [:file | @file_servers]),
          do: place,

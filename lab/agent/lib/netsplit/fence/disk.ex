@@ -5,7 +5,7 @@ defmodule Netsplit.Fence.Disk do
   """
 
   alias Netsplit.{Fence, Files}
-  alias Netsplit.Fence.{Exemptions, Strict}
+  alias Netsplit.Fence.{Caller, Exemptions, Strict}
   alias Netsplit.Files.Copy
 
   @typedoc "`:content` changes what a symlink points to, and `:name` the symlink itself."
@@ -100,9 +100,14 @@ defmodule Netsplit.Fence.Disk do
     target = if folder == path, do: "write to #{path}", else: "write in #{folder}"
 
     cond do
-      not allowed?(function, path) -> Fence.block(target, %{folder: folder})
-      Strict.on?() and dets_or_mnesia?(path) -> :permitted
-      true -> Fence.admit(:write, target)
+      not (allowed?(function, path) or Exemptions.project_file?(Caller.place())) ->
+        Fence.block(target, %{folder: folder})
+
+      Strict.on?() and dets_or_mnesia?(path) ->
+        :permitted
+
+      true ->
+        Fence.admit(:write, target)
     end
   end
 

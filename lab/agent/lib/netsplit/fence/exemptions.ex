@@ -25,8 +25,7 @@ defmodule Netsplit.Fence.Exemptions do
     cond do
       module in @starters.always -> :always
       module in @starters.allowed -> :allowed
-      # It has run without a fence already, in the build.
-      Path.basename(location[:file] || "") == "mix.exs" -> :allowed
+      project_file?(location[:file]) -> :allowed
       # `erl` does the same for each named node.
       {Path.basename(file), arguments} == {"epmd", ["-daemon"]} -> :allowed
       true -> nil
@@ -34,6 +33,10 @@ defmodule Netsplit.Fence.Exemptions do
   end
 
   def program(nil, words), do: program({nil, nil, 0, []}, words)
+
+  @doc "Whether a file, or a `file:line`, is a `mix.exs`. The build has run that without a fence."
+  @spec project_file?(IO.chardata() | nil) :: boolean
+  def project_file?(place), do: to_string(place) =~ ~r{(^|/)mix\.exs(:\d+)?$}
 
   @doc "The outside files that may be written: the cookie, if OTP has yet to create it."
   @spec files() :: [Path.t()]

@@ -31,3 +31,14 @@ test('a connection that was blocked earlier is noted in a later pass, with both 
   assert.equal(doubt, undefined);
   assert.match(notes.join(), /--allow-host db:1\. .* --ignore-host db:1\.$/);
 });
+
+test('a blocked program or write of an earlier scenario is noted with its flag, and excuses a failure', () => {
+  const accesses = { '--allow-program git': { program: 'git' }, "--allow-write '/my files'": { folder: '/my files' } };
+  for (const [flag, access] of Object.entries(accesses)) {
+    const events = [{ type: 'fence', at: 1, node: 'a', target: 'do that', blocksCalls: false, ...access }] as const;
+    const judged = (...failures: string[]) =>
+      discountFenceFailures(events, 10, 20, { doubt: undefined as string | undefined, failures, notes: [] as string[] });
+    assert.ok(judged().notes.join().includes(flag));
+    assert.deepEqual([judged('lost').failures, judged('lost').doubt?.includes(flag)], [[], true]);
+  }
+});
