@@ -190,7 +190,7 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
     assert.equal(await a.eval(`File.write("${folder}2", "")`), '{:error, :eacces}');
   });
 
-  await t.test('what OTP starts by itself needs no flag', async () => {
+  await t.test('what OTP starts by itself needs no flag', { skip: PATH !== recentPath && 'Debian packages os_mon apart' }, async () => {
     met = [];
     await a.eval('{:ok, _} = :application.ensure_all_started(:os_mon); [_ | _] = :disksup.get_disk_data()');
     assert.deepEqual(met, []);

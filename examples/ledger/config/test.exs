@@ -1,3 +1,5 @@
 import Config
 
 config :libcluster, topologies: []
+
+config :mnesia, dir: ~c"mnesia-test"

@@ -4,3 +4,5 @@ config :libcluster,
   topologies: [
     local: [strategy: Cluster.Strategy.LocalEpmd]
   ]
+
+config :presence, history: System.tmp_dir!()

@@ -2,3 +2,5 @@ import Config
 
 config :libcluster, topologies: []
 config :logger, level: :warning
+
+config :presence, history: System.tmp_dir!()

@@ -198,6 +198,7 @@ step('the buttons after a blocked connection add the host to a setting, and run 
     await workbench.page.getByRole('button', { name: `${choice} and Run Again` }).click();
     await dialog().getByText(`${setting}: ${host}`).waitFor();
     assert.equal(connections, 0);
+    assert.ok(!readFileSync(path.join(folder, '.vscode/settings.json'), 'utf8').includes(host), 'Cancel would leave nothing behind');
     await workbench.picture('blocked-host-confirmation');
     await answer('Run');
     await row('synced').locator('.codicon-testing-passed-icon').waitFor(labTimeout);

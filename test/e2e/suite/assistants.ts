@@ -38,6 +38,8 @@ suite('Assistants', () => {
     };
     assert.ok(!hasRace());
     await set('allowHosts', ['user.invalid'], ['workspace.invalid']);
+    await set('allowPrograms', ['git'], ['sh']);
+    await set('allowWrites', undefined, ['/var/uploads']);
     await set('ignoreHosts', undefined, 'no-list.invalid');
     await set('offline', true, false);
     await assert.rejects(allow(true, ConfigurationTarget.Workspace), /only into User settings/);
@@ -53,12 +55,12 @@ suite('Assistants', () => {
       );
       const words = serverProcesses(process.pid).flatMap(commandOf);
       assert.deepEqual(
-        [...new Set(words.filter((word) => /^--(?:allow-host|ignore-host|offline)/.test(word)))],
-        ['--offline', '--allow-host=user.invalid', '--ignore-host=no-list.invalid'],
+        [...new Set(words.filter((word) => /^--(?:allow-(?:host|program|write)|ignore-host|offline)/.test(word)))],
+        ['--offline', '--allow-host=user.invalid', '--allow-program=git', '--ignore-host=no-list.invalid'],
       );
     } finally {
       await allow(undefined, ConfigurationTarget.Global);
-      for (const name of ['allowHosts', 'ignoreHosts', 'offline']) await set(name);
+      for (const name of ['allowHosts', 'allowPrograms', 'allowWrites', 'ignoreHosts', 'offline']) await set(name);
     }
   });
 });

@@ -17,13 +17,40 @@ defmodule Netsplit.Fence.Peer do
 
   def start?(_starter, _file), do: false
 
-  @doc "Makes the options of `open_port/2` run `boot/1` first."
+  @doc """
+  Changes the options of `open_port/2` to a boot script that calls `boot/1`. A flag such as `-run`
+  would be too late: `:peer` reports a node as started at the end of its script.
+  """
   @spec enclose(list) :: list
   def enclose(settings) do
+    {script, arguments} = take_script(Enum.map(:proplists.get_value(:args, settings), &~c"#{&1}"))
+    origin = Origin.listen()
+    File.write!(origin <> ".boot", with_step(script, {:apply, {__MODULE__, :boot, [origin]}}))
     paths = for module <- [__MODULE__, Kernel], do: Path.dirname(:code.which(module))
-    flags = ["-pz" | paths] ++ ["-run", "#{__MODULE__}", "boot", Origin.listen()]
-    arguments = flags ++ :proplists.get_value(:args, settings, [])
-    [{:args, arguments} | :proplists.delete(:args, settings)]
+    flags = ["-pz" | paths] ++ ["-boot", origin]
+    [{:args, flags ++ arguments} | :proplists.delete(:args, settings)]
+  end
+
+  defp take_script(arguments) do
+    case Enum.split_while(arguments, &(&1 != ~c"-boot")) do
+      {before, [_, name | rest]} -> {read_script(name), before ++ rest}
+      _ -> {read_script("start"), arguments}
+    end
+  end
+
+  defp read_script(name) do
+    case File.read("#{name}.boot") do
+      {:ok, script} -> script
+      {:error, _} -> File.read!("#{:code.root_dir()}/bin/#{name}.boot")
+    end
+  end
+
+  # The step comes before any application but OTP's first two.
+  defp with_step(script, step) do
+    {:script, name, steps} = :erlang.binary_to_term(script)
+    stdlib = {:apply, {:application, :start_boot, [:stdlib, :permanent]}}
+    {before, [^stdlib | rest]} = Enum.split_while(steps, &(&1 != stdlib))
+    :erlang.term_to_binary({:script, name, before ++ [stdlib, step | rest]})
   end
 
   @doc "What a peer takes over."
@@ -40,11 +67,11 @@ defmodule Netsplit.Fence.Peer do
   end
 
   @doc "The entry point in the peer. If it raises, the peer halts."
-  @spec boot([charlist]) :: :ok
-  def boot([origin | _]) do
+  @spec boot(Path.t()) :: :ok
+  def boot(origin) do
     # The test may replace the code path.
     Netsplit.Control.load_agent()
-    Origin.join(List.to_string(origin))
+    Origin.join(origin)
     :ok = :proc_lib.start(__MODULE__, :init, [Origin.call(__MODULE__, :inheritance, [])])
   end
 
