@@ -24,8 +24,6 @@ export function allowFlagOf({ host, program, folder }: BlockedAccess): string | 
   return folder ? `--allow-write ${shellQuote(folder)}` : undefined;
 }
 
-export const namesAllowFlag = (text = ''): boolean => /--allow-(?:host|program|write) /.test(text);
-
 /** Returns e.g. `the application tried to run git from lib/shop.ex:12, and the fence stopped it`. */
 export function blockedAccessText(accesses: readonly BlockedAccess[]): string {
   const all = [...new Set(accesses.map(({ target }) => target))].map((target) => {

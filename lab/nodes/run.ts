@@ -2,14 +2,15 @@
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { namesAllowFlag } from '../../core/lab/allow-flags';
 import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
 import { LabError } from '../error';
-import { allowFlagOf, type BlockedAccess, blockedAccessAdvice, namesAllowFlag } from '../history/fence';
+import { allowFlagOf, type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
-import { ProjectSecrets } from './secrets';
 import { type Permissions, permissionsOf } from './permissions';
+import { ProjectSecrets } from './secrets';
 import { Vm } from './vm';
 
 /**
