@@ -222,7 +222,7 @@ test("a test's peer node uses the scratch database, and is refused any other", a
     'lib/shop.ex': `defmodule Shop do
       def database(name) do
         Application.put_env(:shop, Shop.Repo, database: name, pool_size: 1)
-        {:ok, %{rows: [[found]]}, _} = Ecto.Migrator.with_repo(Shop.Repo, & &1.query!("SELECT current_database()::text"))
+        {:ok, %{rows: [[found]]}, _} = Ecto.Migrator.with_repo(Shop.Repo, & &1.query!("SELECT current_database()::text"), [])
         found
       end
     end`,
