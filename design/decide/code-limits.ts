@@ -241,7 +241,7 @@ export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answer
   if (rate <= lasting) return undefined;
   const why = isBounded
     ? 'or more in a short peak.'
-    : 'because each member remembers two hours of replies. The snippet `ra-machine` remembers less: its retries must come within 10,000 commands.';
+    : 'because each member remembers two hours of replies. The snippet `ra-machine` remembers less: its retries must come within two minutes.';
   const ask =
     sustainedWrites === undefined ? ' If the peak is short, answer `sustainedWrites` with the average of the busiest two hours.' : '';
   return `${misfit(rate)}: it holds ${thousandsFormat.format(lasting)}, ${why}${ask}`;

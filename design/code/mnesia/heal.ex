@@ -22,9 +22,8 @@ defmodule MyApp.Thing.Heal do
   require Logger
 
   @timeout 5_000
-  # With these values of `dc_dump_limit`, Mnesia dumps a whole table never, or whenever it has a log.
+  # With this `dc_dump_limit`, Mnesia never dumps a whole table.
   @never 1.0e-15
-  @always 1.0e15
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
@@ -115,7 +114,7 @@ defmodule MyApp.Thing.Heal do
   defp file_size(table, type),
     do: :filelib.file_size(Path.join(:mnesia.system_info(:directory), "#{table}.#{type}"))
 
-  # One dump at a time, because `dc_dump_limit` applies to the whole node.
+  # Callers that wait for the lock find the dump done.
   defp unless_done(done?, dump) do
     alone = fn ->
       :mnesia.lock({:global, __MODULE__, [node()]}, :write)
@@ -130,20 +129,18 @@ defmodule MyApp.Thing.Heal do
   defp dump(table) do
     locked = Enum.filter(tables(), &(loaded?(&1) and (&1 == table or covered?(&1))))
     Enum.each(locked, &:mnesia.read_lock_table/1)
+    {:ok, _limit} = :mnesia.change_config(:dc_dump_limit, @never)
 
-    # The first round gives the table a log.
-    table in locked and dump_log(table, @never) and dump_log(table, @always) and
-      (:dets.info(table) == :undefined or :dets.sync(table) == :ok)
+    table in locked and :mnesia.dump_log() == :dumped and
+      save(table, :mnesia.table_info(table, :storage_type))
   end
 
-  defp dump_log(table, limit) do
-    {:ok, _limit} = :mnesia.change_config(:dc_dump_limit, limit)
-    # Mnesia skips a table without a new write. This one changes nothing.
-    :mnesia.dirty_delete(table, make_ref())
-    :mnesia.dump_log() == :dumped
-  after
-    :mnesia.change_config(:dc_dump_limit, @never)
-  end
+  # Undocumented, but `dump_log/0` skips a table without a new write, and its subscribers would see
+  # a dummy write.
+  @spec save(atom, term) :: boolean
+  defp save(table, :disc_copies), do: :mnesia_controller.snapshot_dcd([table]) == :dumped
+  defp save(table, :disc_only_copies), do: :dets.sync(table) == :ok
+  defp save(_table, _other_storage), do: true
 
   @impl true
   def init(nil) do

@@ -73,7 +73,7 @@ defmodule MyApp.Thing.Group do
     end)
   end
 
-  # The group does not remember a command that raised, so an earlier try can still apply.
+  # A leader with older code forgets a command that raised, so an earlier try can still apply.
   @spec forgotten?(term) :: boolean
   defp forgotten?({:ok, {:error, {:invalid_command, _reason}}}), do: true
   defp forgotten?(result), do: result == {:ok, {:error, :unknown_command}}

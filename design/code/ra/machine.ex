@@ -1,8 +1,8 @@
 defmodule MyApp.Thing.Machine do
   @moduledoc """
   Applies the commands of `MyApp.Thing` on each member of a Raft group, and deduplicates them: for
-  an hour, a retried command gets its first reply. A different command with the same id is
-  rejected with `{:error, :id_reused}`. A command that is safe to repeat can use the id
+  an hour, a retried command gets its first reply, even if it raised. A different command with the
+  same id is rejected with `{:error, :id_reused}`. A command that is safe to repeat can use the id
   `{Machine, :repeatable, unique}`, for which only the reply to a retry is remembered.
 
   Members run different code during a deploy, and a restart replays the log through new code. So
@@ -176,7 +176,7 @@ defmodule MyApp.Thing.Machine do
       {:reply, :behind, nil, log}
     else
       request = {logged_id(id, draft), command, System.os_time(:millisecond)}
-      {outcome, next} = run(request, draft, &checked_change/3)
+      {outcome, next} = decide(request, draft)
       entry = {:tried, draft.last, position, request, outcome}
       {:reply, :ok, %{next | last: position}, log, [{:append, entry, {:notify, 0, caller}}]}
     end
@@ -193,6 +193,14 @@ defmodule MyApp.Thing.Machine do
     end
 
     {:no_reply, if(role == :leader, do: draft), log}
+  end
+
+  # A command that raised is logged as `:unchanged`, which every member remembers under its id. An
+  # entry with `:raised`, from an older leader, must still replay without a trace.
+  @spec decide({term, term, integer}, map) :: {{:changed | :unchanged, term}, map}
+  defp decide(request, draft) do
+    with {{:raised, reply}, _draft} <- run(request, draft, &checked_change/3),
+         do: follow(request, {:unchanged, reply}, draft)
   end
 
   # A first try that arrives after its retry counts as a repeat of it. Only the leader decides this,

@@ -56,8 +56,8 @@ defmodule MyApp.Thing.Raft do
 
   @doc """
   Retries a command until a majority replies, for at most 1.5 seconds times `attempts`. Its id
-  deduplicates it for an hour. If you call again after `{:error, :unknown}`, and get
-  `:unknown_command` or `:invalid_command`, the first call can still apply.
+  deduplicates it for an hour. A refusal is final for that id, also `:unknown_command` during a
+  deploy: use a new id to try again.
   """
   def command(id, command, attempts \\ 5), do: Group.command(group(), id, command, attempts)
 

@@ -73,9 +73,8 @@ defmodule MyApp.Thing.Raft do
   defp each(items, step), do: items |> Stream.map(step) |> Enum.find(:ok, &(&1 != :ok))
 
   @doc """
-  Retries a command on the key's group, for at most 1.5 seconds times `attempts`. If you call again
-  after `{:error, :unknown}`, and get `:unknown_command` or `:invalid_command`, the first call can
-  still apply.
+  Retries a command on the key's group, for at most 1.5 seconds times `attempts`. A refusal is final
+  for its id, also `:unknown_command` during a deploy: use a new id to try again.
   """
   def command(key, id, command, attempts \\ 5),
     do: Group.command({group_of(key), nodes()}, id, command, attempts)

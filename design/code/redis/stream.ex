@@ -8,8 +8,10 @@ defmodule MyApp.Thing do
   An event is acknowledged when `handle` returns anything but `:error` or `{:error, ...}`. After an
   error, a crash, a kill after `@longest`, or the death of its node, the event is delivered again a
   minute later, so give each event an id and skip duplicates. Return `:ok` for one that can never
-  succeed. The nodes of one group work in parallel, in no common order. Beyond `@keep` events the
-  oldest are dropped, read or not.
+  succeed. The nodes of one group work in parallel, in no common order.
+
+  At `@keep` events, the oldest that every group has acknowledged make room. If there are none,
+  `publish/1` raises. So remove the group of a retired service, with `XGROUP DESTROY`.
   """
 
   use GenServer
@@ -20,10 +22,27 @@ defmodule MyApp.Thing do
   @retry_after 60_000
   @longest 30_000
 
-  @doc "Appends an event, and returns its position. It raises without Redis."
+  # `MAXLEN` would also drop unread events. A group's name is its field 2, and its last read id 8.
+  @append """
+  if redis.call('XLEN', KEYS[1]) >= tonumber(ARGV[1]) then
+    local groups, freed = redis.call('XINFO', 'GROUPS', KEYS[1]), 0
+    for _, entry in ipairs(redis.call('XRANGE', KEYS[1], '-', '+', 'COUNT', 1000)) do
+      local id, done = entry[1], #groups > 0
+      for _, group in ipairs(groups) do
+        done = done and #redis.call('XRANGE', KEYS[1], id, group[8], 'COUNT', 1) > 0
+        done = done and #redis.call('XPENDING', KEYS[1], group[2], id, id, 1) == 0
+      end
+      if done then freed = freed + redis.call('XDEL', KEYS[1], id) end
+    end
+    if freed == 0 then return redis.error_reply('ERR the stream is full: see XINFO GROUPS') end
+  end
+  return redis.call('XADD', KEYS[1], '*', 'event', ARGV[2])
+  """
+
+  @doc "Appends an event, and returns its position. It raises without Redis, or if it is full."
   @spec publish(binary) :: String.t()
   def publish(event) when is_binary(event),
-    do: redis(["XADD", @stream, "MAXLEN", "~", @keep, "*", "event", event])
+    do: redis(["EVAL", @append, 1, @stream, @keep, event])
 
   @spec child_spec(keyword) :: Supervisor.child_spec()
   def child_spec(options),

@@ -53,12 +53,26 @@ drill "a long log of any table is replaced by a dump, which waits for commits" d
     holder = on(:a, spawn(fn -> :mnesia.transaction(&hold_lock/0) end))
     wait_until(on(:c, :mnesia.system_info(:held_locks)) != [])
     assert on(:a, fill(:notes, 6_000), timeout: "60s") == {:atomic, :ok}
+    subscriber = on(:a, subscribe(:notes))
     on(:a, :mnesia.dump_log(), timeout: "30s")
     wait_until(on(:a, running(:restart) != [] or :mnesia.system_info(:lock_queue) != []))
     assert on(:a, size("notes.DCL")) > 1_000_000
     on(:a, send(holder, :release))
     wait_until(on(:a, size("notes.DCD") > 1_000_000 and size("notes.DCL") < 1_000))
+    assert on(:a, Process.info(subscriber, :messages)) == {:messages, []}
   end
+end
+
+def subscribe(table) do
+  caller = self()
+
+  spawn(fn ->
+    {:ok, _node} = :mnesia.subscribe({:table, table, :simple})
+    send(caller, {:subscribed, self()})
+    Process.sleep(:infinity)
+  end)
+
+  receive do: ({:subscribed, subscriber} -> subscriber)
 end
 
 # Holds a commit of b where a has logged it, and has not yet applied it.

@@ -7,7 +7,7 @@ drill "an order that was told :sold_out holds no stock" do
     on(:a, Stock.Raft.form(), timeout: "60s")
     wait_until(on(:a, lead(), timeout: "20s"))
     wait_until(on(:a, Stock.reserve(0, :seat, 1), timeout: "20s") == {:error, :sold_out})
-    # The group forgets this refusal, so it does not settle the first try.
+    # An older leader would forget this refusal, so it does not settle the first try.
     assert on(:a, refuse_retry(Stock.Raft, :command, [2, :missing]), timeout: "30s") == {:error, :unknown}
     assert on(:a, refuse_retry(Stock, :reserve, [1, :seat, 1]), timeout: "30s") == {:error, :sold_out}
     wait_until(on(:a, Stock.deliver("first", :seat, 1), timeout: "20s") == :ok)

@@ -25,7 +25,7 @@ defmodule Shop.Deploy do
     """
 
     source(:current)
-    |> String.replace("{:put, 3}", "{:put, 3}, {:double, 2}")
+    |> String.replace(":final_replies]", ":final_replies, {:double, 2}]")
     |> String.replace("defp handle_command({:put", &(clauses <> &1))
   end
 end

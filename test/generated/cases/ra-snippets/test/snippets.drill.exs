@@ -14,7 +14,7 @@ drill "an old log survives two rolling deploys" do
     end
 
     wait_until(
-      on(:a, :ra_counters.overview({:my_cluster, node()}).effective_machine_version) == 1
+      on(:a, :ra_counters.overview({:my_cluster, node()}).effective_machine_version) == 2
     )
 
     assert command(1, {:put, :key, 1}) == :ok
@@ -24,7 +24,8 @@ drill "an old log survives two rolling deploys" do
     assert command(2, {:double, :key}) == {:error, :unknown_command}
     assert command(3, :unlisted) == {:error, :unknown_command}
     deploy(:c, :edited)
-    wait_until(command(2, {:double, :key}) == :ok)
+    wait_until(command(make_ref(), {:double, :key}) == :ok)
+    assert command(2, {:double, :key}) == {:error, :unknown_command}
     assert {:error, {:invalid_command, _reason}} = command(4, {:double, :missing})
     assert {:error, {:invalid_command, _reason}} = command(5, {:double, nil})
     assert {:query_failed, _reason} = read(:a, :fetch!, :missing)

@@ -52,7 +52,7 @@ defmodule RaftTest do
 
   # On a busy machine, the first try can time out.
   defp refusal(command),
-    do: with({:error, :unknown} <- Stock.Raft.command(1, command), do: refusal(command))
+    do: with({:error, :unknown} <- Stock.Raft.command(command, command), do: refusal(command))
 
   test "a new group limits its closed orders, and keeps no reply for an order" do
     %{data: %{limit: 360_000}, recent: before} = state()

@@ -1,0 +1,1 @@
+config :mnesia, dir: ~c"drill-mnesia"
