@@ -112,12 +112,15 @@ function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule
   const findingsOf = onceFor((rule: Rule) => [...check(rule, context)]);
   return (rule, { range }) => {
     const place = inlined.placeOf(range);
-    const { fix, suggestions, whyNoEdit } = (place && findingAt(findingsOf(rule), place)) ?? {};
+    const found = place && findingAt(findingsOf(rule), place);
+    if (!found) return [];
+    const { fix, suggestions, whyNoEdit } = found;
     const fixes: readonly Suggestion[] = fix ? [{ title: fix.title, class: 'fix', edits: fix.edits }] : [];
     const built = [...fixes, ...(suggestions?.() ?? [])];
     const mapped = built.flatMap(inlined.mapBack);
     if (built.length > 0) return mapped.length > 0 ? mapped : inWrapper;
-    const reason = whyNoEdit?.();
+    // The wrapper is not the reason if the inlined code has no edit either.
+    const reason = whyNoEdit?.() ?? (rule.whyNoEdit && noEdit(rule.whyNoEdit));
     return reason ? inlined.placeBack(reason) : [];
   };
 }

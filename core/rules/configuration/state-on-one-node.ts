@@ -23,6 +23,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  whyNoEdit: 'The edit covers only a process that is named through a `Registry`, so here the cure is a matter of design.',
   readsSummaries: true,
   triggers: { words: moduleSearchWords(serverModules), pattern: /[.:]start(?:_link)?\b|Registry\.register/ },
 
