@@ -235,9 +235,8 @@ test("a test's peer node uses the scratch database, and is refused any other", a
         :peer.call(peer, :code, :add_pathsa, [Enum.reverse(:code.get_path())], 60_000)
         {:ok, _} = :peer.call(peer, :application, :ensure_all_started, [:shop], 60_000)
         assert "netsplit_" <> _ = :peer.call(peer, Shop, :database, ["plain"], 60_000)
-        assert refusal(fn -> :peer.call(peer, Shop, :database, ["by_url"], 60_000) end) =~ "Netsplit refused"
+        assert {:error, %{message: "Netsplit refused" <> _}} = :peer.call(peer, Postgrex.Protocol, :connect, [[database: "by_url"]], 60_000)
       end
-      defp refusal(call), do: try(do: call.(), catch: (_, reason -> inspect(reason)))
     end`,
   });
   const lab = await openTestLab(project, { env });

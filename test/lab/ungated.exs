@@ -15,7 +15,8 @@ harmless = [
     ~w(advise allocate altname close datasync file_desc_to_ref get_cwd get_handle
        internal_get_nif_resource internal_name2native internal_native2name internal_normalize_utf8
        ipread_s32bu_p32bu is_translatable on_load position pread pwrite read read_handle_info
-       read_line sendfile start sync truncate write)a
+       read_line sendfile start sync truncate write list_dir list_dir_all read_file read_file_info
+       read_link read_link_all read_link_info set_cwd)a
 ]
 
 gates = Netsplit.Fence.Gates.module_info(:exports)
