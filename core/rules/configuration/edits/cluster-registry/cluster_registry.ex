@@ -215,7 +215,7 @@ defmodule MyApp.ClusterRegistry do
   defp watch(registry, key, owner) do
     receive do
       :recheck ->
-        if Registry.values(registry, key, owner) != [], do: watch(registry, key, owner)
+        check(registry, key, owner)
 
       {:lost_to, node} ->
         Logger.warning("Stopping #{inspect({registry, key})}: an older one runs on #{node}")
@@ -223,6 +223,23 @@ defmodule MyApp.ClusterRegistry do
 
       {:DOWN, _, _, _, _} ->
         :ok
+    after
+      5_000 -> check(registry, key, owner)
+    end
+  end
+
+  # If a link drops while nodes exchange their names, `:global` can lose one without a conflict.
+  defp check(registry, key, owner) do
+    name = {__MODULE__, {registry, key}}
+
+    if Registry.values(registry, key, owner) != [] do
+      case :global.whereis_name(name) do
+        keeper when keeper == self() -> :ok
+        :undefined -> :global.register_name(name, self(), &__MODULE__.resolve/3)
+        other -> resolve(name, self(), other)
+      end
+
+      watch(registry, key, owner)
     end
   end
 
@@ -277,13 +294,13 @@ defmodule MyApp.ClusterRegistry do
   end
 
   defp ask(pid, module, function, args) do
-    with {:badrpc, _reason} <- :rpc.call(node(pid), module, function, args), do: nil
+    with {:badrpc, _reason} <- :rpc.call(node(pid), module, function, args, :infinity), do: nil
   end
 
   # Leaves out the nodes that fail, such as one that is still booting.
   defp ask_all(module, function, args) do
     here = apply(module, function, args)
-    {results, _down} = :rpc.multicall(Node.list(), module, function, args)
+    {results, _down} = :rpc.multicall(Node.list(), module, function, args, :infinity)
     [here | Enum.reject(results, &match?({:badrpc, _reason}, &1))]
   end
 end

@@ -61,7 +61,7 @@ defmodule Shop.NodesTest do
     for key <- [:one, :two], do: {:ok, _} = in_room.(a, :register, [Shop.Rooms, key, nil])
 
     assert in_room.(a, :unregister, [Shop.Rooms, :one]) == :ok
-    eventually!(fn -> length(on.(b, :global, :registered_names, [])) == 3 end, 10_000)
+    eventually!(fn -> length(on.(b, :global, :registered_names, [])) == 3 end)
 
     on.(a, Code, :eval_string, [
       "GenServer.call(Shop.Room.via(node()), {:run, fn -> Registry.unregister(Shop.Rooms, :two) end})"
@@ -111,6 +111,18 @@ defmodule Shop.NodesTest do
     eventually!(fn -> not on.(b, Process, :alive?, [loose_copy]) end, 10_000)
     assert for({_, other, id} <- pairs, do: on.(other, Room, :open, [id])) == older
     assert on.(b, GenServer, :whereis, [Room.via(:loose)]) == loose
+  end
+
+  test "a name that :global has lost comes back", %{a: a, b: b, on: on} do
+    [alone, older] = for id <- [:alone, :twice], do: on.(a, Room, :open, [id])
+
+    for name <- on.(a, :global, :registered_names, []),
+        do: on.(a, :global, :unregister_name, [name])
+
+    on.(b, Room, :open, [:twice])
+
+    found = fn -> for id <- [:alone, :twice], do: on.(b, GenServer, :whereis, [Room.via(id)]) end
+    eventually!(fn -> found.() == [alone, older] end)
   end
 
   test "a node that has just connected finds the rooms", %{cluster: cluster, a: a, b: b, on: on} do
