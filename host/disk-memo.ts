@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { getOrCreate } from '../core/text/collections';
 import { digestOf } from './cache/digest';
-import { createDataTest } from './cache/secrets';
+import { createDataTest, secretsOf } from './cache/secrets';
 import { type Disk, decode, disk, readRegularFile } from './disk';
 
 const readers = { bytes: (file: string) => readRegularFile(file), list: disk.list, stat: disk.stat };
@@ -76,7 +76,7 @@ export function createDiskMemo(storage?: MemoStorage): DiskMemo {
       if (!storage) return value;
       const holdsSecret = createDataTest(
         [...answers.values()].flatMap(({ place, answer }) =>
-          Buffer.isBuffer(answer) ? [[path.basename(place), answer.toString()] as const] : [],
+          Buffer.isBuffer(answer) ? secretsOf(path.basename(place), answer.toString()) : [],
         ),
       );
       storage.write({

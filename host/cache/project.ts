@@ -15,7 +15,7 @@ import { changesSince, definesMacro, type Snapshot, useExpansionDigest } from '.
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
 import { createGraphWriter, emptyGraph, type ReadId, searchAt } from './graph';
-import { createBytesTest, createDataTest } from './secrets';
+import { bytesHold, createDataTest, secretsOf } from './secrets';
 import type { CachedResult, StoredCache, StoredFile } from './stored';
 import { createReadValidator } from './validation';
 
@@ -127,14 +127,14 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     return all;
   }
 
-  function currentFile(path: string, source: SourceFile): StoredFile {
+  function currentFile(path: string, source: SourceFile, secrets: readonly string[]): StoredFile {
     const old = changed.has(path) ? undefined : stored.files.get(path);
     if (old && !derived.has(path)) return old;
-    const holdsSecret = derived.has(path) ? createBytesTest(path, source.text) : undefined;
     return {
       digest: digestOfSource(source),
       hasMacro: definesMacro(source),
-      derived: new Map([...(old?.derived ?? []), ...[...(derived.get(path) ?? [])].filter(([, bytes]) => !holdsSecret?.(bytes))]),
+      hasSecrets: secrets.length > 0,
+      derived: new Map([...(old?.derived ?? []), ...[...(derived.get(path) ?? [])].filter(([, bytes]) => !bytesHold(secrets, bytes))]),
     };
   }
 
@@ -202,7 +202,9 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     },
     toStore() {
       if (isDisabled || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
-      const holdsSecret = createDataTest([...textDigests].map(([path, [text]]) => [path, text]));
+      const isClean = (path: string) => !changed.has(path) && stored.files.get(path)?.hasSecrets === false;
+      const secrets = new Map([...textDigests].map(([path, [text]]) => [path, isClean(path) ? [] : secretsOf(path, text)]));
+      const holdsSecret = createDataTest([...secrets.values()].flat());
       const graph = createGraphWriter(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);
       const all = new Map<string, Map<string, CachedResult>>();
       for (const [path, kinds] of currentResults())
@@ -212,7 +214,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
       const asked = sources?.macros.uses().map((use) => [use, useExpansionDigest(sources.macros, use)] as const) ?? [];
       return {
-        files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
+        files: new Map([...files].map(([path, source]) => [path, currentFile(path, source, secrets.get(path) ?? [])])),
         manifests,
         uses: [...new Map([...stored.uses, ...asked].map((each) => [each[0].join(' '), each])).values()],
         repos: sources?.macros.repos.key ?? '',

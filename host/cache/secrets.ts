@@ -3,26 +3,24 @@ import { roleOf } from '../../core/analysis/sources/file-role';
 import { secretsWrittenIn } from '../../core/text/source-secrets';
 
 /** What a test makes up is no secret. */
-const secretsOf = (path: string, text: string): readonly string[] =>
+export const secretsOf = (path: string, text: string): readonly string[] =>
   roleOf(path) === 'test' ? [] : secretsWrittenIn(text).filter(({ length }) => length >= 4);
 
-/** Returns a test for serialised data that was derived from this one file. */
-export function createBytesTest(path: string, text: string): (bytes: Uint8Array) => boolean {
-  const spellings = [...new Set(secretsOf(path, text))].flatMap((secret) =>
-    // The source may have escapes where the data has characters, so the text before the first one is searched for.
-    (['latin1', 'utf16le'] as const).map((encoding) => Buffer.from(stemOf(secret), encoding)),
-  );
-  return ({ buffer, byteOffset, length }) => spellings.some((secret) => Buffer.from(buffer, byteOffset, length).includes(secret));
+/** Whether serialised data holds one of the secrets of the file that it was derived from. */
+export function bytesHold(secrets: readonly string[], { buffer, byteOffset, length }: Uint8Array): boolean {
+  const bytes = Buffer.from(buffer, byteOffset, length);
+  return secrets.map(stemOf).some((secret) => bytes.includes(secret, 0, 'latin1') || bytes.includes(Buffer.from(secret, 'utf16le')));
 }
 
+/** The source may have escapes where the data has characters, so only the text before the first one is searched for. */
 const stemOf = (secret: string): string => /^[^\\]{4,}/.exec(secret)?.[0] ?? secret;
 
 /** A password such as `postgres` also occurs as a word in results that have nothing to do with it. */
 const isCommonWord = (secret: string): boolean => /^[A-Za-z][a-z_ -]{0,10}$/.test(secret);
 
-/** Returns a test for plain data that was computed from any of these files, by path. */
-export function createDataTest(texts: Iterable<readonly [string, string]>): (data: unknown) => boolean {
-  const secrets = new Set([...texts].flatMap(([path, text]) => secretsOf(path, text).filter((each) => !isCommonWord(each))));
+/** Returns a test for plain data that was computed from the files that have these secrets. */
+export function createDataTest(all: readonly string[]): (data: unknown) => boolean {
+  const secrets = new Set(all.filter((secret) => !isCommonWord(secret)));
   if (secrets.size === 0) return () => false;
   const pattern = new RegExp([...secrets].map((secret) => stemOf(secret).replace(/[^\w ]/g, '\\$&')).join('|'));
   const verdicts = new Map<object, boolean>();

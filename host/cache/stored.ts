@@ -21,6 +21,8 @@ export interface StoredCache {
 export interface StoredFile {
   readonly digest: string;
   readonly hasMacro: boolean;
+  /** If not, later runs need not search the file for them. */
+  readonly hasSecrets: boolean;
   /** Serialised derived data, by digest of the function that derived it. */
   readonly derived: ReadonlyMap<string, Uint8Array>;
 }
