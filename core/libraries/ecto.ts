@@ -39,6 +39,15 @@ export const changesetSteps: readonly string[] = [
   ...'assoc check exclusion foreign_key no_assoc'.split(' ').map((name) => `${name}_constraint`),
 ];
 
+/** The other functions of `Ecto`, `Ecto.Changeset` and `Ecto.Query` that contexts import. None runs a query. */
+export const importedFunctions: readonly string[] = [
+  ...'get_change get_field fetch_change fetch_change! fetch_field fetch_field! unique_constraint'.split(' '),
+  ...'from where select order_by limit lock preload join assoc ago from_now'.split(' '),
+];
+
+/** The steps of an `Ecto.Multi` that query rows. */
+export const multiReads: readonly string[] = ['one', 'all', 'exists?'];
+
 export const repoModule = 'Ecto.Repo';
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };

@@ -27,6 +27,13 @@ export const pureModules = ['Phoenix.Component', 'Plug.Conn'];
 /** Modules that build the response to a request or an event. */
 export const responseModules = ['Phoenix.Controller', 'Phoenix.LiveView', 'Phoenix.Token'];
 
+/** What controllers and LiveViews import to read a request and to answer it. */
+export const importedFunctions: readonly string[] = [
+  ...'get_req_header get_session get_connect_info get_connect_params connected?'.split(' '),
+  ...'assign assign_new update attach_hook stream stream_insert stream_delete to_form put_flash clear_flash'.split(' '),
+  ...'put_status put_view json text html render redirect send_resp halt push_navigate push_patch push_event'.split(' '),
+];
+
 const genServerCallbacks = 'handle_info/2 handle_call/3 handle_cast/2 terminate/2';
 const liveViewTraits = { isProcess: true, per: 'LiveView' } as const;
 

@@ -62,7 +62,8 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     const suggestions = (): readonly Suggestion[] => {
       const own = finding.suggestions?.() ?? [];
       if (own.some(isReady)) return own;
-      return [...inlined.suggestions().filter(({ title }) => own.every((each) => each.title !== title)), ...own];
+      const added = inlined.suggestions().filter((each) => isReady(each) || own.every(({ title }) => title !== each.title));
+      return [...added, ...own.filter((each) => added.every(({ title }) => title !== each.title))];
     };
     return { ...finding, suggestions, whyNoEdit: () => inlined.whyNoEdit() ?? finding.whyNoEdit?.() };
   }

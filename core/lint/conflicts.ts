@@ -4,8 +4,8 @@ import type { Conflict, Suggestion } from './rule';
 
 export const hasConflicts = ({ conflicts = [] }: Pick<Suggestion, 'conflicts'>): boolean => conflicts.length > 0;
 
-/** Whether a suggestion may be applied without the user's consent to a conflict, and without a proof by the lab. */
-export const isReady = (suggestion: Suggestion): boolean => suggestion.class !== 'lab' && !hasConflicts(suggestion);
+/** Whether a suggestion may be applied without the user's consent to a conflict. */
+export const isReady = (suggestion: Suggestion): boolean => !hasConflicts(suggestion);
 
 /** Adds conflicts to each of the suggestions. Without any, returns the suggestions as they are. */
 export const withConflicts = (conflicts: readonly Conflict[], suggestions: readonly Suggestion[]): readonly Suggestion[] =>

@@ -55,7 +55,7 @@ export interface Rule {
   readonly isFallback?: true;
   /** The default safety of the rule's fixes. Omit it if the rule has no fixes. */
   readonly fixable?: Safety;
-  /** Set this if some findings have suggestions, not counting those of class `lab`. */
+  /** Set this if some findings have suggestions. */
   readonly hasSuggestions?: true;
   /**
    * Why a finding has no edit, unless its own `whyNoEdit` says so: the decision that its cure needs, or the shapes that the rule's edit is
@@ -239,7 +239,7 @@ export interface Conflict {
   readonly path?: string;
   /** The id of a rule that reports this line after the edit. The gate accepts its new findings. */
   readonly remainsAs?: string;
-  /** Set if a passing run says nothing about this line, as with slow work under a lock. The lab then withholds the edit. */
+  /** Set if a passing run says nothing about this line, as with slow work under a lock. The lab then does not try the edit. */
   readonly needsReview?: true;
 }
 
@@ -256,9 +256,8 @@ export interface Fix {
  * The class of a suggestion, which decides how it is offered.
  * - `fix`: complete as it is. It corrects a call or a formula, uses the store's atomic operation, or adds a local setting.
  * - `template`: needs a value or a failure branch that only the user can supply.
- * - `lab`: too invasive to offer unproven, so only `race --fix` and `drill --fix` try it.
  */
-export type EditClass = 'fix' | 'template' | 'lab';
+export type EditClass = 'fix' | 'template';
 
 /**
  * An edit that a person picks, and that `check --fix` never applies. Build it with the helpers in `edits/`; it is formatted automatically.

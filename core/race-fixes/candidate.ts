@@ -19,6 +19,8 @@ export interface Candidate {
   /** How the edit can break a call even without a race, as a lower-case sentence. If set, the edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly CandidateFile[];
+  /** The lines that a run must reach for the edit to be applied. They refer to the text before the edit. */
+  readonly conflicts?: readonly { readonly path: string; readonly line: number; readonly message: string }[];
 }
 
 export interface CandidatesAndAdvice {

@@ -88,7 +88,7 @@ function candidateOf({ kind, title, caveats, harm, created, ...draft }: Draft, c
   const edits = withOneImport(distinctEdits(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
-  const prepared = prepareSuggestion({ title, class: 'lab', edits }, context);
+  const prepared = prepareSuggestion({ title, class: 'fix', edits }, context);
   if ('reason' in prepared) return prepared;
   const files = [...editedFilesOf(prepared, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
   return { kind, title, caveats, harm, files };

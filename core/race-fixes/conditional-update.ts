@@ -8,7 +8,7 @@ import { atomOrTagOf, keywordValue } from '../elixir/ir';
 import type { Evidence, ObservedStep } from '../lab/race-evidence';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { wrapArgumentInCall } from '../lint/edits/pipes';
-import { maySetFieldInMemory } from '../rules/race/analysis/row-history';
+import { fieldSetInMemory } from '../rules/race/analysis/row-history';
 import { ensurePrivateFunction, withoutLayout } from '../rules/race/edits/locking/scope';
 import { distinctBy } from '../text/collections';
 import { joinWithAnd } from '../text/words';
@@ -84,7 +84,7 @@ function conditionalUpdateOfStep(trace: Trace, table: string, update: ObservedSt
   // The filter takes its value from the struct. If the code has changed that field in memory, the filter would never match.
   for (let e = write.call.args[write.index]; e && column; e = e.kind === 'call' ? e.args[0] : undefined) {
     e = definitionOf(file, e);
-    if (maySetFieldInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;
+    if (fieldSetInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;
   }
   const isOnlyWork = path.length === 1 && !update.isInTransaction && trace.call.steps.every((step) => step === update || isRead(step));
   const equalsLock =

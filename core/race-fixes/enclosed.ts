@@ -3,12 +3,13 @@
  * works for any candidate.
  */
 import { lockOf } from '../analysis/stores/lock-operations';
-import { exprsIn, type FileFacts, type FunctionClause, textOf } from '../elixir/facts';
-import { descendants, type Expr } from '../elixir/ir';
+import { ancestorPairsOf, exprsIn, type FileFacts, type FunctionClause, parentOf, textOf } from '../elixir/facts';
+import { descendants, type Expr, statementsOf } from '../elixir/ir';
 import { isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
-import { type EnclosedRisks, risksOf } from '../rules/race/edits/locking/hazards';
+import { type EnclosedRisks, type ExprSite, risksOf } from '../rules/race/edits/locking/hazards';
 import { reloadFunctionOf } from '../rules/race/edits/locking/reload';
 import { fileAt } from '../rules/race/edits/locking/scope';
+import { lineStarts } from '../text/positions';
 import type { CandidateFile } from './candidate';
 import type { RaceProject } from './scene';
 
@@ -45,4 +46,26 @@ function changedClausesIn(before: FileFacts | undefined, file: FileFacts | undef
     const moved = enclosed.filter((e) => !known.has(codeWithoutWhitespace(file, e)));
     return { file, clause: own.clause, held: locks ? [...descendants(own.clause)] : enclosed, moved };
   });
+}
+
+/** Finds an expression that runs whenever the code on a 1-based line does, and that a probe can precede. Undefined outside of functions. */
+export function codeAtLine(scene: RaceProject, path: string, line: number): ExprSite | undefined {
+  const file = path.endsWith('.ex') ? fileAt(scene, path) : undefined;
+  const starts = lineStarts(file?.text ?? '');
+  const [start = 0, end = Number.POSITIVE_INFINITY] = starts.slice(line - 1, line + 1);
+  const own = clausesIn(file).find(({ clause, def }) => /^defp?$/.test(def.kind) && clause.range.start < end && start < clause.range.end);
+  if (!file || !own) return undefined;
+  const positionOf = (e: Expr): number => (e.kind === 'call' ? e.callee : e.range).start;
+  const later = exprsIn(file, own).filter((e) => e.kind !== 'block' && e !== own.clause && positionOf(e) >= start);
+  const [first = own.clause.body] = later.toSorted((a, b) => positionOf(a) - positionOf(b) || a.range.end - b.range.end);
+  for (const [above, below] of ancestorPairsOf(file, first)) {
+    const isCondition = above.kind === 'clause' && parentOf(file, above)?.kind === 'cond';
+    const isValue =
+      above.kind === 'if' || (above.kind === 'arrow' && above.value === below) || (above.kind === 'case' && above.subject === below);
+    const isRun = above.kind === 'block' || isCondition || isValue || ('body' in above && above.body === below);
+    // A pattern or a guard has been passed when its body starts.
+    const e = isRun ? below : above.kind === 'clause' ? above.body : undefined;
+    if (e) return { file, e: statementsOf(e)[0] ?? e };
+  }
+  return undefined;
 }

@@ -8,7 +8,7 @@ import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
 import type { ObservedStep } from '../lab/race-evidence';
-import { argumentsOf, maySetFieldInMemory } from '../rules/race/analysis/row-history';
+import { argumentsOf, fieldSetInMemory } from '../rules/race/analysis/row-history';
 import { transactionAround } from '../rules/race/edits/locking/effects';
 import { forbidsRowLock } from '../rules/race/edits/locking/query';
 import { definitionCalled } from '../rules/race/edits/locking/scope';
@@ -242,7 +242,7 @@ function reloadDropsChange(site: LockSite, lock: LockStrategy): boolean {
     lock.by === 'heads'
       ? lock.indexes.flatMap((index) => argumentsOf(code, file, clause.def, index))
       : lock.rows.flatMap((row) => usesOf(file, row).slice(0, 1)).map((use): ExprInFile => [use, file]);
-  return maySetFieldInMemory(code, rows, (field) => changedFieldsOf(site, table).includes(field));
+  return fieldSetInMemory(code, rows, (field) => changedFieldsOf(site, table).includes(field)) !== undefined;
 }
 
 type LockPlan = Pick<LockGuard, 'lock' | 'operations'>;

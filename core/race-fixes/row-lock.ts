@@ -7,18 +7,18 @@ import { statementOf } from '../analysis/values/result-branches';
 import { ancestorPairsOf, type FileFacts, groupBy, parentOf, textOf } from '../elixir/facts';
 import { calledName, type Expr, hasPart } from '../elixir/ir';
 import type { Evidence, ObservedStep } from '../lab/race-evidence';
-import { insertAt } from '../lint/edits/basic';
 import { indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { type LockMode, lockModeOf } from '../rules/race/analysis/repos';
 import { type Callable, queryMacro } from '../rules/race/edits/ecto-query';
-import { slowCallIn } from '../rules/race/edits/locking/hazards';
+import { slowSiteIn } from '../rules/race/edits/locking/hazards';
+import { type LockPlacement, placeLock } from '../rules/race/edits/locking/placement';
 import { addLockToQuery } from '../rules/race/edits/locking/query';
-import { fieldListCode, harmOfReload, reloadCaveat, reloadFunction } from '../rules/race/edits/locking/reload';
+import { fieldListCode, reloadCaveat, reloadFunction, reloadHarmsOf } from '../rules/race/edits/locking/reload';
 import { aliasedModuleName } from '../rules/race/edits/locking/scope';
 import { statementsAround, type TransactionContext, wrapInTransaction } from '../rules/race/edits/locking/transaction';
 import { isOneOf } from '../text/one-of';
-import { contains, type TextEdit } from '../text/positions';
+import { contains } from '../text/positions';
 import { joinWithAnd } from '../text/words';
 import {
   advisoryLockTarget,
@@ -146,20 +146,22 @@ function draftOf(scene: RaceProject, guards: readonly GuardWithChildren[], cost:
   const onRows = `${reloading.length > 0 ? 'Reload' : 'Lock'} ${rows} with ${mode}`;
   const how = tables.length > 0 ? onRows : 'Check and write under an advisory lock';
   const harmAt = (guard: LockGuard) =>
-    harmOfReload(
+    reloadHarmsOf(
       scene.project.code,
       guard.file,
       guard.call,
       schemaOfTable(scene, guard.table.replace(/^.*\./, ''), guard.file),
       changedFieldsOf(guard, guard.table),
       scene.unedited?.code,
-    );
+    )[0]?.reason;
   const slow = built.find((each) => each?.slow)?.slow;
   return {
     kind: 'row-lock',
     title: `${scene.isSqlite ? 'Check and write in one immediate transaction,' : how} ${where}`,
     tables: guards.map(({ table }) => table),
-    harm: slow ? `it would hold the lock and a connection during \`${slow}\`, which is slow.` : reloading.map(harmAt).find(Boolean),
+    harm: slow
+      ? `it would hold the lock and a connection during \`${calledName(slow.e)}\`, which is slow.`
+      : reloading.map(harmAt).find(Boolean),
     caveats: [
       ...moved.map(movedEffectCaveat),
       ...(isKeyless ? [keylessLockCaveat] : []),
@@ -241,7 +243,7 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
   return {
     name: functionLabelOf(first),
     edits,
-    slow: slowCallIn(
+    slow: slowSiteIn(
       setting.scene,
       file,
       parts.flatMap((part) => part?.held ?? []),
@@ -249,11 +251,6 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
     caveats: parts.flatMap((part) => part?.caveat ?? []),
     movesEffect: parts.some((part) => part?.movesEffect),
   };
-}
-
-interface LockPlacement {
-  readonly prelude: readonly string[];
-  readonly edits: readonly TextEdit[];
 }
 
 /** Generates the statements that take a guard's lock. Appends edits for the imports and helper functions that they use to `needed`. */
@@ -353,31 +350,6 @@ function lockCodeGenerator(
 
 const lockWaitComment = '# Concurrent calls wait for this lock, and then see what this one has written.';
 const lockOrderComment = '# All calls lock these rows in the same order, or they would deadlock.';
-
-/**
- * Places the lock before the statements. If they bind a variable that the lock needs, it goes right after that binding instead: as `steps`
- * in a `with`, otherwise as `prelude`.
- */
-function placeLock(
-  file: FileFacts,
-  statements: readonly Expr[],
-  needs: readonly Binding[],
-  prelude: readonly string[],
-  steps: readonly string[],
-): LockPlacement | undefined {
-  const late = needs
-    .filter(({ at }) => statements.some(({ range }) => contains(range, at.range)))
-    .sort((x, y) => x.at.id - y.at.id)
-    .at(-1);
-  if (!late) return { prelude, edits: [] };
-  const [around, step] = [...ancestorPairsOf(file, late.at)].find(([above]) => above.kind === 'with' || above.kind === 'block') ?? [];
-  if (!around || !step) return undefined;
-  const column = ' '.repeat(step.range.start - file.text.lastIndexOf('\n', step.range.start) - 1);
-  if (around.kind === 'with' && around.steps.includes(step))
-    return { prelude: [], edits: [insertAt(step.range.end, steps.map((code) => indented(`,\n${code}`, column)).join(''))] };
-  if (step.kind !== 'match' || !contains(step.pattern.range, late.at.range) || step === statements.at(-1)) return undefined;
-  return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => indented(`\n${code.trimEnd()}`, column)).join(''))] };
-}
 
 /** Whether the row may be `nil`: it is bound by a plain `row = get(id)`, and no later branch or field access rules that out. */
 function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): boolean {

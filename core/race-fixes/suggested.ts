@@ -3,7 +3,6 @@
  * increment, `:ets.update_counter` and a single request to a server.
  */
 import { groupBy } from '../elixir/facts';
-import { hasConflicts } from '../lint/conflicts';
 import { raceShapesByRule } from '../lint/race-shapes';
 import type { Rule } from '../lint/rule';
 import type { PreparedSuggestion, SuggestionContext } from '../lint/suggestion';
@@ -13,8 +12,8 @@ import { prepareAllSuggestions } from '../workspace/suggestions';
 import type { Candidate, CandidateFile } from './candidate';
 
 /**
- * Returns the candidates from findings that cover one of the 1-based `lines`. Skips edits outside `.ex` files, and edits with tab stops,
- * which a person has to fill in.
+ * Returns the candidates from findings that cover one of the 1-based `lines`. Skips edits outside `.ex` files, and those that need a
+ * person: to fill in a tab stop, or to review a conflict.
  */
 export function lintCandidatesAt(
   linted: LintedFile,
@@ -32,13 +31,18 @@ export function lintCandidatesAt(
       const suggestions = () => [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(finding.suggestions?.() ?? [])];
       return prepareAllSuggestions(context, { ...finding, suggestions }, linted, () => {});
     })
-    .filter((prepared) => !hasConflicts(prepared))
+    .filter(({ conflicts = [] }) => !conflicts.some(({ needsReview }) => needsReview))
     .filter(({ edits }) => !edits.some(({ tabStops, path = context.path }) => tabStops || !path.endsWith('.ex')))
     .map((prepared) => ({
       kind: 'suggestion',
       title: prepared.title,
       caveats: prepared.caveat ? [prepared.caveat] : [],
       files: editedFilesOf(prepared, context),
+      conflicts: (prepared.conflicts ?? []).map(({ path = context.path, range, message }) => ({
+        path,
+        line: lineAt(lineStarts(context.textOf(path) ?? ''), range.start) + 1,
+        message,
+      })),
     }));
 }
 

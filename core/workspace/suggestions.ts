@@ -30,7 +30,7 @@ export interface Offer {
   readonly noEditReason: NoEditReason | undefined;
 }
 
-/** Prepares the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
+/** Prepares the suggestions to show to a user: adds "(fill in)" to the titles of templates. */
 export function offerOf(
   formatting: SuggestionFormatting,
   finding: LintFinding,
@@ -39,8 +39,7 @@ export function offerOf(
 ): Offer {
   const refusals = [...(finding.refusals ?? [])];
   const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
-  const forUsers = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
-  const suggestions = prepareAllSuggestions(formatting, { ...finding, suggestions: forUsers }, linted, onFailure, refuse)
+  const suggestions = prepareAllSuggestions(formatting, finding, linted, onFailure, refuse)
     .map((prepared) => (prepared.class === 'template' ? { ...prepared, title: `${prepared.title} (fill in)` } : prepared))
     .sort((a, b) => Number(hasConflicts(a)) - Number(hasConflicts(b)));
   const hasEdit = finding.fix !== undefined || suggestions.length > 0;

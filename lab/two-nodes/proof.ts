@@ -9,7 +9,8 @@ import type { Vm } from '../nodes/vm';
 import { failedAssertion } from '../oracles/steps/assertions';
 import { differentAnswers } from '../oracles/steps/same-answers';
 import { CallerWatch } from '../race/proof/callers';
-import type { Edit, Fix, RejectedEdit } from '../race/proof/edit';
+import { unexercisedConflictOf, verdictsOf } from '../race/proof/doubts';
+import type { ConflictProbes, Edit, Fix, RejectedEdit, WithheldEdit } from '../race/proof/edit';
 import { Rejection } from '../race/proof/rejection';
 import { verdictOf } from '../race/proof/tests';
 import { loadEdited } from '../race/proof/workbench';
@@ -22,6 +23,8 @@ const compile = request<{ directory: string; files: readonly { file: string; tex
   'Netsplit.Edit',
   'compile_into',
 );
+
+const listReached = request<{ ids: readonly string[] }, readonly string[]>('Netsplit.Race.Covered', 'reached');
 
 export class EditProver {
   /** The file contents after all proven edits, keyed by path. */
@@ -37,11 +40,17 @@ export class EditProver {
 
   async fix(cause: Cause, edits: readonly Edit[]): Promise<Fix> {
     const tried: RejectedEdit[] = [];
-    for (const edit of edits) {
+    let withheld: WithheldEdit | undefined;
+    for (const { probed, ...edit } of edits) {
       this.options.progress?.(`Trying the edit: ${edit.title}`);
       try {
         const callers = new CallerWatch(edit.callers);
-        const proof = await this.#prove(cause, edit, callers);
+        const { proof, reached } = await this.#prove(cause, edit, callers, probed);
+        const doubt = unexercisedConflictOf(probed?.conflicts ?? [], reached, 'test');
+        if (doubt) {
+          withheld ??= { ...doubt, edit: callers.annotate(edit) };
+          throw new Rejection(doubt.reason);
+        }
         for (const { path: file, after } of edit.files) this.texts.set(file, after);
         return { status: 'proven', edit: callers.annotate(edit), proof, turn: this.#turn++, tried };
       } catch (error) {
@@ -50,11 +59,11 @@ export class EditProver {
         tried.push({ title: edit.title, reason: error.message.split('\n')[0] ?? '' });
       }
     }
-    return { status: 'unproven', tried };
+    return { status: 'unproven', ...verdictsOf(tried, withheld) };
   }
 
-  /** Returns a description of the passing test runs, or throws a `Rejection` with the reason why the edit is not a fix. */
-  async #prove({ trial: failed }: Cause, edit: Edit, callers: CallerWatch): Promise<string> {
+  /** Returns a description of the passing test runs and the conflicts that they reached, or throws a `Rejection` with the reason why the edit is not a fix. */
+  async #prove({ trial: failed }: Cause, edit: Edit, callers: CallerWatch, probed: ConflictProbes | undefined) {
     const { lab, before } = this;
     const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);
     for (const { path: file, before: text } of edit.files) {
@@ -62,12 +71,13 @@ export class EditProver {
       const running = this.texts.get(file) ?? (existsSync(inMirror(file)) ? readFileSync(inMirror(file), 'utf8') : undefined);
       if (running !== text) throw new Rejection(`${file} has changed since the run began. Run again.`);
     }
-    const texts = new Map([...this.texts, ...edit.files.map(({ path: file, after }) => [file, after] as const)]);
+    const texts = new Map([...this.texts, ...edit.files.map(({ path: file, after }) => [file, after] as const), ...(probed?.texts ?? [])]);
     const files = [...texts].map(([file, text]) => ({ file: inMirror(file), text }));
     const directory = mkdtempSync(path.join(lab.directory, 'edited-'));
     let modules: readonly string[] | undefined;
     let problem: string | undefined;
     let testVm: Vm | undefined;
+    const reached = new Set<string>();
     await lab.haltNodes();
     await lab.database?.restore(lab.database.initial);
     const session = await runSession(lab, this.options, {
@@ -84,7 +94,10 @@ export class EditProver {
       afterwards: async (run) => {
         const trial = await run(failed.test, failed.placement);
         problem = trial.spoiled ?? (trial.placement.repeats ? differentAnswers(trial) : failedAssertion(trial))?.text;
-        if (testVm) await callers.collect(testVm);
+        if (!testVm) return;
+        await callers.collect(testVm);
+        // Every test has run on this node alone, so it has reached all that the other node has.
+        if (probed) for (const id of await testVm.call(listReached, { ids: probed.conflicts.map((each) => each.id) })) reached.add(id);
       },
     });
     if (!session || session.stopped) throw new Rejection(session?.stopped?.message ?? 'no test ran.');
@@ -98,6 +111,7 @@ export class EditProver {
     const other = left?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
     if (other) throw new Rejection(`the test at ${other.path}:${other.line} does not pass on two nodes.`);
     const verdict = verdictOf('this drill', passing.size, runs.filter(({ failure }) => failure).length);
-    return `${verdict}: the test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;
+    const proof = `${verdict}: the test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;
+    return { proof, reached };
   }
 }

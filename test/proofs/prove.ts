@@ -4,8 +4,6 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { openEditedProject, savedProjectAt } from '../../cli/src/race/candidates';
-import { lintCandidatesAt } from '../../core/race-fixes/suggested';
 import { applyEdits, lineStarts } from '../../core/text/positions';
 import type { DrillHistory } from '../../lab/history/drill';
 import { replay } from '../../lab/oracles/drill/state';
@@ -31,6 +29,7 @@ interface Finding {
   readonly range: { readonly start: Position };
   readonly fix?: JsonEdit;
   readonly suggestions?: readonly JsonEdit[];
+  readonly suggestionsWithConflicts?: readonly JsonEdit[];
 }
 
 /** The result of one race or drill in the JSON report. */
@@ -120,7 +119,7 @@ export async function applyFirstEdits({ proofs }: Batch, root: string, first: re
     for (const finding of own) {
       const failure = (problem: string) => `${keyOf(finding)} ${problem}:\n${readFileSync(path.join(root, finding.path), 'utf8')}`;
       const firstEdit =
-        finding.fix ?? finding.suggestions?.[0] ?? (await labCandidateFor(root, finding)) ?? assert.fail(failure('has no edit'));
+        finding.fix ?? finding.suggestions?.[0] ?? finding.suggestionsWithConflicts?.[0] ?? assert.fail(failure('has no edit'));
       const files = new Set(firstEdit.edits.map((edit) => edit.path ?? finding.path));
       if ([...files].some((file) => changed.has(file))) continue;
       const count = (counts.get(finding.path) ?? 0) + 1;
@@ -132,15 +131,6 @@ export async function applyFirstEdits({ proofs }: Batch, root: string, first: re
       }
     }
   }
-}
-
-/** Returns the finding's first lab-only candidate, which `check` does not print. */
-async function labCandidateFor(root: string, finding: Finding): Promise<JsonEdit | undefined> {
-  const opened = (await openEditedProject(savedProjectAt(root), new Map())) ?? assert.fail(`${root} is no project.`);
-  const { linted, context } = await opened.lint(finding.path);
-  const [candidate] = lintCandidatesAt(linted, [finding.range.start.line], context, ({ id }) => id === finding.rule);
-  const wholeFile = { start: { line: 1, column: 1 }, end: { line: Number.POSITIVE_INFINITY, column: 1 } };
-  return candidate && { edits: candidate.files.map((file) => ({ path: file.path, range: wholeFile, newText: file.after })) };
 }
 
 function apply(file: string, { edits }: JsonEdit): void {

@@ -34,23 +34,11 @@ export function editsOf(rule: Rule, example: RuleTestCase, rules: readonly Rule[
   const [first] = own;
   if (!first) return {};
   const edits = own.flatMap(({ fix }) => fix?.edits ?? []);
-  const results = resultsOfSuggestions({ ...first, suggestions: () => suggestionsIn(example, first) }, example, bad).map(
-    ({ files }) => files,
-  );
+  const results = resultsOfSuggestions(first, example, bad).map(({ files }) => files);
   return {
     ...(example.good !== undefined && own.every(({ fix }) => fix) && !hasOverlap(edits) && { good: applyEdits(bad, edits) }),
     ...(example.suggested && { suggested: results }),
   };
-}
-
-const isForUsers = (suggestion: Suggestion): boolean => suggestion.class !== 'lab';
-
-/**
- * Returns the suggestions that an example must show. Pages in `docs/rules` omit lab-only suggestions; cases in `test/rules` include them.
- */
-function suggestionsIn({ file }: RuleTestCase, finding: LintFinding): readonly Suggestion[] {
-  const all = finding.suggestions?.() ?? [];
-  return file.includes('docs/rules/') ? all.filter(isForUsers) : all;
 }
 
 const hasOverlap = (edits: readonly TextEdit[]): boolean =>
@@ -75,17 +63,12 @@ export function defectsOf(
   // A `last` rule reports on the results of the other rules, so they must run too.
   const alone = rule.last ? all : ruleSetOf([rule]);
   const typed = new Map<string, Set<string>>();
-  const showsSuggestion = (example: RuleTestCase): boolean => {
-    if (!example.suggested?.length) return false;
-    const [first] = linter(example, alone, rule, extract)(withoutCarets(example.bad ?? '')).own;
-    const suggestions = first?.suggestions?.() ?? [];
-    return suggestions.length === 0 || suggestions.some(isForUsers);
-  };
+  const showsSuggestion = ({ suggested }: RuleTestCase): boolean => Boolean(suggested?.length);
   return [
     ...defectsOfMetadata(rule, page, cases),
     ...((rule.hasSuggestions ?? false) === cases.some(showsSuggestion)
       ? []
-      : ['`hasSuggestions` and an example with “Suggested” go together. Suggestions for the lab do not count.']),
+      : ['`hasSuggestions` and an example with “Suggested” go together.']),
     ...cases.flatMap((example) => {
       const lintOnce = linter(example, alone, rule, extract);
       const place = JSON.stringify([example.path, example.project]);
@@ -371,12 +354,12 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const bad = lineBreaks(withoutCarets(example.bad));
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
-      const suggestions = suggestionsIn(example, finding);
+      const suggestions = finding.suggestions?.() ?? [];
       const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...suggestionContextOf(example, bad), targetRules: [rule] }));
       const results = outcomes.filter((outcome) => 'files' in outcome);
       yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
       if (results.length < outcomes.length) continue;
-      if (suggestions.some(isForUsers) && !rule.hasSuggestions && !rule.fixable)
+      if (suggestions.length > 0 && !rule.hasSuggestions && !rule.fixable)
         yield 'there is a suggestion, but the rule does not say `hasSuggestions`.';
       for (const [at, { title, files }] of results.entries()) {
         const outlasting = suggestions[at]?.conflicts?.flatMap(({ remainsAs }) => remainsAs ?? []) ?? [];
@@ -419,9 +402,9 @@ function* defectsOfConflicts({ rule, example, lint }: ExampleUnderTest): Iterabl
   const bad = withoutCarets(example.bad);
   const textOf = (path = example.path) => (path === example.path ? bad : example.project?.[path]);
   for (const [index, finding] of lint(bad).own.entries()) {
-    const suggestions = suggestionsIn(example, finding);
+    const suggestions = finding.suggestions?.() ?? [];
     for (const { message } of suggestions.flatMap(({ conflicts = [] }) => conflicts)) yield* defectsOfSentence(message);
-    const hasEdit = finding.fix !== undefined || suggestions.some(isForUsers);
+    const hasEdit = finding.fix !== undefined || suggestions.length > 0;
     const reason = hasEdit
       ? undefined
       : (finding.whyNoEdit?.() ?? (rule.whyNoEdit === undefined ? undefined : { message: rule.whyNoEdit }));

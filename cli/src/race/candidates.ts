@@ -5,10 +5,11 @@ import { once } from '../../../core/incremental/reads';
 import { isElixir } from '../../../core/project/manifests';
 import type { ProjectFacts } from '../../../core/project/project';
 import { adviceForCaller, raceAdviceOf } from '../../../core/race-fixes/advice';
-import type { CandidatesAndAdvice } from '../../../core/race-fixes/candidate';
+import type { Candidate, CandidatesAndAdvice } from '../../../core/race-fixes/candidate';
 import { candidatesOf } from '../../../core/race-fixes/candidates';
 import { lintCandidatesAt } from '../../../core/race-fixes/suggested';
 import { rules } from '../../../core/rules/index';
+import { reloadCaveat } from '../../../core/rules/race/edits/locking/reload';
 import { createLinter } from '../../../core/workspace/linting';
 import { pathWithin, placeIn } from '../../../core/workspace/places';
 import { suggestionFormattingAt } from '../../../core/workspace/suggestions';
@@ -57,7 +58,11 @@ export async function candidatesFor(
   try {
     const advice = adviceForCaller(scene, evidence);
     if (advice) return { candidates: [], remedy: advice };
-    return { ...none, candidates: [...candidatesOf(scene, evidence, context), ...suggested] };
+    const own = candidatesOf(scene, evidence, context);
+    // What makes the run's own reload harmful applies to a rule's reload too.
+    const reloads = ({ caveats }: Candidate): boolean => caveats.some((caveat) => caveat.includes(reloadCaveat));
+    const isReloadHarmful = own.some((each) => each.harm !== undefined && reloads(each));
+    return { ...none, candidates: [...own, ...suggested.filter((each) => !isReloadHarmful || !reloads(each))] };
   } catch (error) {
     // A bug in building one edit must not discard the report of a long run.
     return { candidates: suggested, remedy: `${none.remedy} Netsplit failed to build that edit, which is a bug: ${error}` };
@@ -121,7 +126,7 @@ function symlinkOverrides(folder: string, saved: ProjectFacts, paths: readonly s
 /**
  * Maps each line of `before` to its number in `after`. A changed or moved line maps to the next line that contains its first function call.
  */
-function mapLineNumbers(before: string, after: string): readonly number[] {
+export function mapLineNumbers(before: string, after: string): readonly number[] {
   const now = after.split('\n');
   const numbers: number[] = [];
   let next = 1;

@@ -4,6 +4,7 @@ import {
   ancestorsOf,
   callsIn,
   type FileFacts,
+  type FunctionDef,
   findFunction,
   findModule,
   functionClauseOf,
@@ -12,14 +13,27 @@ import {
 } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, keywordValue, labelOf, tupleItems } from '../../elixir/ir';
 import { routeMacros, statelessPlugs } from '../../libraries/web-servers';
+import type { Range } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import { clausesOf, definitionOf } from '../values/data-flow';
 import { moduleWithFile } from './callees';
 import type { ExprInFile } from './references';
 
-/** The clauses of a plug or a hook, or `unknown` if they are not in the project. */
-export type Gate = readonly ExprInFile[] | 'unknown';
+/** A plug or a hook, with the place of its definition. If that is not in the project, it has no clauses, and the place where it is used. */
+export interface Gate {
+  readonly name: string;
+  readonly file: FileFacts;
+  readonly range: Range;
+  readonly clauses?: readonly ExprInFile[];
+}
+
+const gateDefinedBy = (file: FileFacts, def: FunctionDef): Gate => ({
+  name: `${lastPart(def.module.name)}.${def.name}`,
+  file,
+  range: def.nameRange,
+  clauses: clausesOf(def).map((clause) => [clause, file]),
+});
 
 interface ModuleInFile {
   readonly module: ModuleDef;
@@ -37,10 +51,11 @@ export function gatesBefore(code: Code, start: ModuleInFile): readonly Gate[] {
   const gates: Gate[] = [];
   const [way, routes] = [new Map([[start.module, start]]), new Set<Call>()];
   for (const each of way.values()) {
-    if (getsGatesFromMacro(code, each.module) || isRoutedInMacro(code, each.module)) return ['unknown'];
+    if (getsGatesFromMacro(code, each.module) || isRoutedInMacro(code, each.module))
+      return [...gates, { name: lastPart(each.module.name), file: each.file, range: each.module.nameRange }];
     // A controller, router or endpoint may override `call/2`, which runs before its plugs.
     const override = findFunction(each.module, 'call', 2);
-    if (override) gates.push(clausesOf(override).map((clause) => [clause, each.file]));
+    if (override) gates.push(gateDefinedBy(each.file, override));
     const own = macrosOf(each).filter((call) => !routes.has(call) && !isForSomeRoutes(each.file, call));
     gates.push(...own.flatMap((call) => declaredBy(each.file, call)).flatMap((declared) => gatesOf(code, each, declared)));
     for (const [route, router] of routesTo(code, each.module.name)) {
@@ -103,9 +118,9 @@ function gatesOf(code: Code, { file, module }: ModuleInFile, { isHook, named }: 
   const homes = named.kind === 'atom' ? [module.name, ...module.imports.map((from) => from.module)] : [name];
   for (const home of homes.flatMap((each) => moduleWithFile(code, file, each) ?? [])) {
     const def = findFunction(home.module, called, arity);
-    if (def) return [clausesOf(def).map((clause) => [clause, home.file])];
+    if (def) return [gateDefinedBy(home.file, def)];
   }
-  return statelessPlugs.test(name) ? [] : ['unknown'];
+  return statelessPlugs.test(name) ? [] : [{ name, file, range: named.range }];
 }
 
 /** Whether quoted code has a route to the module. The pipelines of that route are not known. */

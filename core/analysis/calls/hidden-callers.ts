@@ -1,41 +1,60 @@
 /** Detects callers that `referencesTo` cannot list. This parses other files, so it is used only for building edits. */
 
-import { type FileFacts, type FunctionDef, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, type FunctionDef, firstFound, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, isAlias, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { statelessImports } from '../../libraries/stateless';
 import { routeMacros } from '../../libraries/web-servers';
 import { isOneOf } from '../../text/one-of';
 import type { Code } from '../summaries/project-code';
-import { definitionOf } from '../values/data-flow';
-import { acceptsArityOf } from './references';
+import { calledFunction, definitionOf } from '../values/data-flow';
+import { acceptsArityOf, type ExprInFile } from './references';
 
-/** Whether the project may call `def` other than by `references`: through a computed module, by its name as a value, or in a macro. */
-export function mayHaveHiddenCallers(code: Code, def: FunctionDef, references: readonly Expr[]): boolean {
-  if (code.functionsNamed(`${def.module.name}.${def.name}`).find(({ arity }) => arity === def.arity)?.isPrivate) return false;
+/** Finds code that may call `def` other than by `references`: through a computed module, by its name as a value, or in a macro. With `isCautious`, the name also counts where a library takes it as a key. */
+export function hiddenCallerOf(
+  code: Code,
+  home: FileFacts,
+  def: FunctionDef,
+  references: readonly Expr[],
+  isCautious: boolean,
+): ExprInFile | undefined {
+  if (code.functionsNamed(`${def.module.name}.${def.name}`).find(({ arity }) => arity === def.arity)?.isPrivate) return undefined;
   // A hook's callers are the views and routes that name its module.
-  if (def.name === 'on_mount' && def.arity === 4) return true;
+  if (def.name === 'on_mount' && def.arity === 4) return def.clauses[0] && [def.clauses[0].clause, home];
   const naming = code.filesWith([def.name]);
-  if (someFile(code, naming, (file) => file.exprs.some((e) => !references.includes(e) && mayReferTo(file, e, def)))) return true;
+  const reference = findInFiles(
+    code,
+    naming,
+    (file, e) => !references.includes(e) && (isCautious || !isKeyForLibrary(file, e)) && mayReferTo(file, e, def),
+  );
+  if (reference) return reference;
 
   // The name, or the module, may also reach an `apply` through variables.
-  const isNameLoose = someFile(code, naming, (file) => file.exprs.some((e) => isLooseName(file, e, def)));
+  const isNameLoose = findInFiles(code, naming, (file, e) => isLooseName(file, e, def)) !== undefined;
   const applying = [...code.filesNaming(def.module.name), ...(isNameLoose ? code.filesWith(['apply']) : [])];
-  return someFile(code, [...new Set([...naming, ...applying])], (file) =>
-    file.exprs.filter(isApplier).some(({ args }) =>
-      args.slice(0, -2).some((_, at) => {
-        const [module, name] = args.slice(at).map((arg) => definitionOf(file, arg));
+  return findInFiles(
+    code,
+    [...new Set([...naming, ...applying])],
+    (file, e) =>
+      isApplier(e) &&
+      e.args.slice(0, -2).some((_, at) => {
+        const [module, name] = e.args.slice(at).map((arg) => definitionOf(file, arg));
         const mayBeModule = isAlias(module, def.module.name) || (isNameLoose && isComputed(module));
         return mayBeModule && (isComputed(name) || isAtom(name, def.name));
       }),
-    ),
   );
 }
 
-/** Parses the files only until one passes the test. A common name is in hundreds of them. */
-function someFile(code: Code, files: readonly { readonly path: string }[], test: (file: FileFacts) => boolean): boolean {
-  return files.some(({ path }) => {
+/** Parses the files only until an expression passes the test. A common name is in hundreds of them. */
+function findInFiles(
+  code: Code,
+  files: readonly { readonly path: string }[],
+  test: (file: FileFacts, e: Expr) => boolean,
+): ExprInFile | undefined {
+  return firstFound(files, ({ path }): ExprInFile | undefined => {
     const file = code.factsAt(path);
-    return file !== undefined && test(file);
+    const found = file?.exprs.find((e) => test(file, e));
+    return file && found && [found, file];
   });
 }
 
@@ -55,6 +74,12 @@ function mayReferTo(file: FileFacts, e: Expr, def: FunctionDef): boolean {
   if (isPlugOfOtherModule(file, e, def)) return true;
   const [module, args] = neighboursOf(file, e);
   return isAlias(module, def.module.name) || (isComputed(module) && args?.kind === 'list');
+}
+
+/** Whether `e` is the name of a template, an assign or a field, as in `render(conn, :show, post: post)`. */
+function isKeyForLibrary(file: FileFacts, e: Expr): boolean {
+  const call = e.kind === 'atom' ? parentOf(file, e) : undefined;
+  return call?.kind === 'call' && statelessImports.has(call.name) && !calledFunction(file, call);
 }
 
 /** Whether `e` names an imported function as a plug. */

@@ -124,11 +124,6 @@ function suggestAs(editClass: EditClass): Suggest {
 
 export const suggestFix = suggestAs('fix');
 export const suggestTemplate = suggestAs('template');
-export const suggestToLab = suggestAs('lab');
-
-/** Leaves the suggestions to the lab, which proves an edit by a run, unless they are known to be sound. */
-export const forLabUnless = (isSound: boolean, suggestions: readonly Suggestion[]): readonly Suggestion[] =>
-  isSound ? suggestions : suggestions.map((each) => ({ ...each, class: 'lab' }));
 
 export const doBlock = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 

@@ -1,5 +1,4 @@
 import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
-import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { lostUpdates, type StoreAccesses } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
@@ -7,7 +6,8 @@ import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
-import { forLabUnless } from '../../lint/edits/code';
+import { obstacleBetween } from '../../lint/edits/obstacles';
+import { withStoreRepeatConflicts } from '../../lint/edits/repeats';
 import type { Rule } from '../../lint/rule';
 import { counterSuggestions } from './edits/crdt-counter';
 
@@ -34,7 +34,8 @@ export default {
           'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per replica, new at each restart, and combine them on read.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],
         suggestions: () =>
-          forLabUnless(isOnlyWrite(code, file, write.call, [read.call, write.call]), counterSuggestions(file, read.call, write.call)),
+          withStoreRepeatConflicts(code, file, write.call, [read.call, write.call], counterSuggestions(file, read.call, write.call)),
+        whyNoEdit: () => obstacleBetween(code, file, read.call, write.call),
       });
     }
   },

@@ -1,13 +1,13 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entryPointsOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
 import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
-import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { forLabUnless } from '../../lint/edits/code';
+import { obstacleBetween } from '../../lint/edits/obstacles';
+import { withStoreRepeatConflicts } from '../../lint/edits/repeats';
 import type { Rule } from '../../lint/rule';
-import { dirtyActivityAround, rowUpdates } from './analysis/mnesia';
+import { dirtyActivityAround, rowUpdates, transactionAround } from './analysis/mnesia';
 import { rowClaimsIn } from './analysis/mnesia-claims';
 import { transactionSuggestions } from './edits/mnesia-transaction';
 
@@ -40,9 +40,13 @@ export default {
             : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
         related: [{ message: 'The row is read here.', range: read.range }],
         suggestions: () => {
-          const own = [read, write, ...update.helped, dirtyActivityAround(file, write)].flatMap((call) => call ?? []);
-          return forLabUnless(update.isClaim || isOnlyWrite(code, file, write, own), transactionSuggestions(code, file, update));
+          const own = [read, write, ...update.helped, dirtyActivityAround(file, write), transactionAround(file, write)].flatMap(
+            (call) => call ?? [],
+          );
+          const suggestions = transactionSuggestions(code, file, update);
+          return update.isClaim ? suggestions : withStoreRepeatConflicts(code, file, write, own, suggestions);
         },
+        whyNoEdit: () => obstacleBetween(code, file, read, write),
       });
     }
   },

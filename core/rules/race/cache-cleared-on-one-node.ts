@@ -12,6 +12,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   readsSummaries: true,
+  hasSuggestions: true,
   whyNoEdit:
     'The edit repeats a plain statement on the other nodes, so its table must be public and named, and its arguments may have no calls.',
   triggers: { ...cacheTriggers, when: (_, { code }) => code.mentions('Repo') },

@@ -16,6 +16,7 @@ export default {
   summary: 'An ETS table is cleared and refilled while other processes read it.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   whyNoEdit: 'The edit needs one plain `:ets.insert`, or a loop of one, that follows the deletion in the same block.',
   triggers: { calls: [':ets.delete_all_objects/1'] },
 

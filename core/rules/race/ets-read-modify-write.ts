@@ -1,20 +1,21 @@
 import { rankRaceFinding } from '../../analysis/ranking';
-import { isOnlyWrite } from '../../analysis/steps/only-write';
+import { isOnlyWrite } from '../../analysis/requests/only-write';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { stakeOfValue } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
-import { forLabUnless } from '../../lint/edits/code';
+import { hasConflicts } from '../../lint/conflicts';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { helperReads } from './analysis/ets-columns';
 import { isCounter, isRate, losesEntries, writesOnlySums } from './analysis/ets-counters';
 import { etsAccessesIn, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
-import { lostUpdateSuggestions } from './edits/lost-update';
+import { lostUpdateEditsOf } from './edits/lost-update';
 import { updateCounterSuggestion } from './edits/update-counter';
 
-/** A fix is built with its finding, and reads the step's callers. In a file with more updates, the edits are suggestions, built on request. */
+/** A fix is built with its finding, and reads the request's callers. In a file with more updates, the edits are suggestions, built on request. */
 const maxFixes = 20;
 
 export default {
@@ -39,9 +40,9 @@ export default {
       const counting = updateCounterSuggestion(code, file, update, updates);
       const isCovered = ({ call }: (typeof direct)[number]): boolean =>
         counting?.edits.some(({ range }) => contains(range, call.range)) ?? false;
-      const isSound = (): boolean =>
-        isOnlyWrite(code, file, write.call, [read.call, write.call, ...direct.filter(isCovered).map(({ call }) => call)]);
-      const isFix = counting?.isPlain && counting.class === 'fix' && shared.length <= maxFixes && isSound();
+      const ownCalls = () => [read.call, write.call, ...direct.filter(isCovered).map(({ call }) => call)];
+      const isFix =
+        counting?.isPlain && !hasConflicts(counting) && shared.length <= maxFixes && isOnlyWrite(code, file, write.call, ownCalls());
       const fix = isFix && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter && writesOnlySums(code, file, counter) ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
@@ -54,7 +55,7 @@ export default {
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${advice}.`,
         ...(!sum && (!mayLoseData || (stake && 'at' in stake)) && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix ? { fix } : { suggestions: () => forLabUnless(isSound(), lostUpdateSuggestions(code, file, update, updates, project)) }),
+        ...(fix ? { fix } : offering(() => lostUpdateEditsOf(code, file, update, updates, project, ownCalls()))),
       });
     }
   },

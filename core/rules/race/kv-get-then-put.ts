@@ -1,6 +1,5 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
-import { isOnlyWrite } from '../../analysis/steps/only-write';
 import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analysis/stores/accessors';
 import { agentLostUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
@@ -12,13 +11,13 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { forLabUnless } from '../../lint/edits/code';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
 import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
-import { lostUpdateSuggestions, updatesOverlapping } from './edits/lost-update';
+import { lostUpdateEditsOf, updatesOverlapping } from './edits/lost-update';
 
 export default {
   id: 'kv-get-then-put',
@@ -61,11 +60,11 @@ export default {
         ...(isAtomicsOrCountersCall(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
-        suggestions: () => {
+        ...offering(() => {
           // One edit covers the updates that overlap, as in a transfer.
           const own = updatesOverlapping(update, updates).flatMap((each) => [each.read.call, each.write.call]);
-          return forLabUnless(isOnlyWrite(code, file, write.call, own), lostUpdateSuggestions(code, file, update, updates, project));
-        },
+          return lostUpdateEditsOf(code, file, update, updates, project, own);
+        }),
         ...(isSharedCounter(code, file, race) &&
           !isOneOff(file, write.call) &&
           !isNamedHarmless(file, update) &&

@@ -24,6 +24,7 @@ export default {
   summary: 'A row is inserted after a lookup finds none, and two requests can both find none.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   whyNoEdit:
     'The edit needs a unique index on exactly the columns of the lookup, and a plain insert that can become an upsert or start over.',
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([repoInsertPattern, repoLookupPattern], { hops: 2 }) },

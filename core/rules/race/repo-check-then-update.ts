@@ -5,6 +5,8 @@ import { bindingOf } from '../../analysis/values/bindings';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, keywordValue } from '../../elixir/ir';
+import { offering } from '../../lint/edits/attempt';
+import { conflictAt } from '../../lint/edits/places';
 import type { Rule } from '../../lint/rule';
 import { observableEffectsIn, raceOf, worstRepeatedEffect } from './analysis/repeated-steps';
 import { databaseOf, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
@@ -13,7 +15,7 @@ import { transitionsIn } from './analysis/row-transitions';
 import { possibleRowSourcesOf, repoUpdatePattern } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
 import { mayHaveOneWriter } from './analysis/writers';
-import { rowLockSuggestions } from './edits/row-lock';
+import { bestRowLockOf, rowLocksOf } from './edits/row-lock';
 
 export default {
   id: 'repo-check-then-update',
@@ -52,15 +54,20 @@ export default {
         message: twice
           ? `Check-then-update race: two requests can both read the old \`${field}\`, so ${twice.what}. ${isSqlite ? 'Use an immediate transaction, or' : 'Lock the row, or use'} a conditional update.`
           : `Check-then-update race: two requests can both claim this row. ${lockAdviceFor(database, true)}`,
-        suggestions: () =>
-          rowLockSuggestions(file, project, {
-            row,
-            update,
-            read,
-            guarded: twice ? [test, twice.at] : [test],
-            field,
-            skipsLocked: !twice,
-          }),
+        ...offering(() => {
+          const use = { row, update, read, field, guarded: twice ? [test, twice.at] : [test], skipsLocked: !twice };
+          return bestRowLockOf(rowLocksOf(file, project, use), ({ covers }) =>
+            covers(test, field)
+              ? []
+              : [
+                  conflictAt(
+                    file,
+                    test,
+                    `\`${field}\` is checked before the lock. Repeat this check inside, or two requests can both pass it.`,
+                  ),
+                ],
+          );
+        }),
         related: [
           { message: 'The old state is checked here.', range: test.range },
           ...(twice && twice.at !== update ? [{ message: 'This can run twice.', range: twice.at.callee }] : []),

@@ -4,22 +4,17 @@ import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
-import { calledModuleOf } from '../../elixir/ir';
-import { forLabUnless } from '../../lint/edits/code';
+import { offering } from '../../lint/edits/attempt';
+import { conflictAt } from '../../lint/edits/places';
 import type { Rule } from '../../lint/rule';
-import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor, lockModeOf } from './analysis/repos';
+import { type Database, databaseOf, immediateTransactionOf, lockAdviceFor, lockModeOf } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
-import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
 import { fieldUpdates, isSpendable, mapUpdates, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
-import { soundCuresOf } from './analysis/sound-cures';
-import { schemaOfRow } from './edits/ecto-query';
-import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
 import { scopeAround } from './edits/locking/scope';
-import { isValidatedDebit } from './edits/locking/validated-debit';
 import { relyingOnEcto } from './edits/repo-functions';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
-import { rowLockSuggestions } from './edits/row-lock';
+import { rowUpdateEditsOf } from './edits/row-update';
 
 const spendableFieldSource = String.raw`\w{0,30}(?:${spendableWords.join('|')})\w{0,30}`;
 
@@ -58,23 +53,7 @@ export default {
         ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isSpendable) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
         message: `Lost update: a concurrent change to ${formatFieldList(fields)} can be overwritten. ${adviceFor(databaseOf(file, project, read ?? update), increments.length > 0, checks.length > 0)}`,
-        suggestions: () => {
-          const schema = schemaOfRow(code, file, row);
-          const safe =
-            usesQueryPrefixes(code) ||
-            harmOfReload(code, file, update, schema.module, [field]) ||
-            !hasRepoFunction(code, file, calledModuleOf(update) ?? '', 'update_all', 2)
-              ? []
-              : relyingOnEcto(scopeAround(file, project), file, [update], increments);
-          const use = { row, update, read, field, guarded: checks };
-          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, use) : [];
-          // An increment uses the stored value, so like a reload it would discard changes made in memory.
-          const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
-          const isRechecked = checks.length > 0 || isValidatedDebit(scopeAround(file, project), file, first);
-          const isCheckStale = checks.length === 0 && !losesChanges && isCheckedByCaller(code, [row, file], field);
-          const sound = isCheckStale ? 'none' : soundCuresOf(code, file, { update, read, fields, isRechecked });
-          return [...forLabUnless(sound === 'all', losesChanges ? [] : safe), ...forLabUnless(sound !== 'none', locks)];
-        },
+        ...offering(() => rowUpdateEditsOf(file, project, first)),
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
       yield downgradeIfOneOff(file, update, finding);
@@ -86,6 +65,7 @@ export default {
         range: value.range,
         silencedBy: optimisticLockOf(code, file, update, row) ?? immediateTransactionOf(file, update, read),
         message: `Lost update: all of \`${field}\` is written, over concurrent changes to other keys. ${lockAdviceFor(databaseOf(file, project, read ?? update))}`,
+        ...offering(() => rowUpdateEditsOf(file, project, { update, row, field, read })),
       });
       yield downgradeIfOneOff(file, update, finding);
     }
@@ -102,6 +82,12 @@ export default {
         ...(isSpendable({ field, isMoney: false }) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
         message: `Check-then-update race: two requests can both pass the check of \`${field}\`, and both change it. Put the check into the \`where\`, and handle 0 updated rows.`,
         suggestions: () => relyingOnEcto(scopeAround(file, project), file, [update], guardedIncrementSuggestions(code, file, found)),
+        whyNoEdit: () =>
+          conflictAt(
+            file,
+            test,
+            'This check moves into the query only if it compares the field, and directly encloses a plain `Repo.update_all`.',
+          ),
         related: [{ message: 'The old value is checked here.', range: test.range }],
       });
       yield downgradeIfOneOff(file, update, finding);

@@ -7,7 +7,7 @@ import { recordCures, recordProof } from './record';
 import { oneLineError, Rejection } from './rejection';
 import type { Attempt, Draft, ProofState, ProofTarget } from './state';
 
-const emptyTransactionScope: TransactionScope = { texts: new Map(), probes: [], aborting: [], undoing: [], slow: [] };
+const emptyTransactionScope: TransactionScope = { texts: new Map(), probes: [], conflicts: [], aborting: [], undoing: [], slow: [] };
 
 const rejectAsUnanalysable = (error: unknown): Promise<never> =>
   Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));

@@ -1,11 +1,11 @@
 /** Finds reasons not to apply a candidate edit even though its races pass, and warns about slow work inside its new transaction. */
-import type { NamedPlace, RejectedEdit, TransactionScope, WithheldEdit, WithholdReason } from './edit';
+import type { ConflictProbes, NamedPlace, RejectedEdit, TransactionScope, WithheldEdit, WithholdReason } from './edit';
 
 const describeCallSite = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
 
 /** Returns the first reason not to apply the candidate, if any. `covered` are the ids of the coverage probes that ran on the nodes. */
 export function withholdReasonOf(
-  { probes, aborting, undoing, harm }: TransactionScope,
+  { probes, conflicts, aborting, undoing, harm }: TransactionScope,
   covered: ReadonlySet<string>,
 ): WithholdReason | undefined {
   if (harm) return harm;
@@ -22,9 +22,26 @@ export function withholdReasonOf(
     return { because: 'harm', path: raising.path, line: raising.line, reason };
   }
   const missed = probes.find(({ id }) => !covered.has(id));
-  if (!missed) return undefined;
+  if (!missed) return unexercisedConflictOf(conflicts, covered, 'race');
   const reason = `its transaction encloses ${describeCallSite(missed)}, which may write or wait, and which no race ran. Review that branch, or race a call that takes it.`;
   return { because: 'not-run', path: missed.path, line: missed.line, reason };
+}
+
+/** `covered` are the ids of the probes that fired in a race, or in a test. */
+export function unexercisedConflictOf(
+  conflicts: ConflictProbes['conflicts'],
+  covered: ReadonlySet<string>,
+  by: 'race' | 'test',
+): WithholdReason | undefined {
+  const missed = conflicts.find(({ id }) => !covered.has(id));
+  if (!missed) return undefined;
+  const { path, line } = missed;
+  return {
+    because: 'not-run',
+    path,
+    line,
+    reason: `no ${by} reached its conflict at ${path}:${line}. Review that line, or add a ${by} that runs it.`,
+  };
 }
 
 /**

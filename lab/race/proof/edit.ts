@@ -18,10 +18,27 @@ export interface Edit {
   /** How the edit can break a call even without concurrency, as a sentence in lower case. Such an edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly EditedFile[];
+  /** The lines that the user must check for the edit to be right. It is withheld unless the run reaches each. `caveats` has them too. */
+  readonly conflicts?: readonly EditConflict[];
+  /** For a proof without a `TransactionScope`: the probes of those lines. */
+  readonly probed?: ConflictProbes;
   /** The functions that lead to the edited ones. */
   readonly callers?: readonly Caller[];
   /** The nearest of `callers` that no test or scenario ran with the edit. Set once it has been checked. */
   readonly callersNotRun?: readonly NamedPlace[];
+}
+
+export interface EditConflict extends Place {
+  readonly message: string;
+  /** The line in the text after the edit. */
+  readonly editedLine?: number;
+}
+
+export interface ConflictProbes {
+  /** The sources that the lab runs, by path. They have probes, each of which records that its code ran. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** The edit's conflicts. The probe of one that is in no function never fires. */
+  readonly conflicts: readonly (EditConflict & { readonly id: string })[];
 }
 
 export interface RejectedEdit {
@@ -36,12 +53,8 @@ export interface NamedPlace extends Place {
 }
 
 /** The code that an edit puts into a transaction or under a lock, grouped by risk. */
-export interface TransactionScope {
-  /**
-   * The sources that the lab runs, by path, with a probe around each enclosed call that may write or block. A probe records that its call
-   * ran.
-   */
-  readonly texts: ReadonlyMap<string, string>;
+export interface TransactionScope extends ConflictProbes {
+  /** A probe is around each enclosed call that may write or block. */
   readonly probes: readonly (NamedPlace & { readonly id: string })[];
   /** Writes whose failure the code handles, but which would now abort the transaction. */
   readonly aborting: readonly NamedPlace[];

@@ -120,8 +120,8 @@ export class Workbench {
   }
 
   /** Returns the ids of the coverage probes that have run on any node. */
-  async covered({ probes }: TransactionScope): Promise<ReadonlySet<string>> {
-    const ids = probes.map(({ id }) => id);
+  async covered({ probes, conflicts }: TransactionScope): Promise<ReadonlySet<string>> {
+    const ids = [...probes, ...conflicts].map(({ id }) => id);
     return new Set(
       (await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map((node) => node.call(listCoveredProbes, { ids }))))).flat(),
     );

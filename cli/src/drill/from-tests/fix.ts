@@ -9,6 +9,7 @@ import type { Report } from '../../output/report';
 import { openEditedProject, savedProjectAt } from '../../race/candidates';
 import { withCallers } from '../../race/fix/callers';
 import { findingsAtLine } from '../../race/fix/choice';
+import { transactionScopeOf } from '../../race/fix/enclosure';
 import type { FixOptions } from '../../race/fix/flags';
 import type { FixAttempt } from '../../race/fix/text';
 import { oneLine } from '../../terminal/text';
@@ -44,7 +45,12 @@ export async function editsFor(
       const lines = places.flatMap(({ path, line }) => (path === file ? opened.scene.lineNow(path, line) : []));
       edits.push(...lintCandidatesAt(linted, lines, context, ({ id }) => explaining.includes(id)));
     }
-    return await withCallers(edits, saved, texts);
+    const watched = await withCallers(edits, saved, texts);
+    return await Promise.all(
+      watched.map(async (edit) =>
+        edit.conflicts?.length ? { ...edit, probed: await transactionScopeOf(edit, saved, texts, false) } : edit,
+      ),
+    );
   } catch (error) {
     note(oneLine(`could not build an edit for ${store.name}: ${error instanceof Error ? error.message : error}`));
     return [];

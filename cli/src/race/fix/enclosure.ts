@@ -2,17 +2,18 @@
 import { createHash } from 'node:crypto';
 import { diffLines } from 'diff';
 import { groupBy, textOf } from '../../../../core/elixir/facts';
-import { enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
+import { codeAtLine, enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
 import type { EnclosedRisks, ExprSite } from '../../../../core/rules/race/edits/locking/hazards';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
-import type { Edit, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
+import type { Edit, EditConflict, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
 import { openEditedProject, type SavedProject } from '../candidates';
 
-/** `texts` has the files' contents after earlier edits, by path. */
+/** `texts` has the files' contents after earlier edits, by path. Without `withRisks`, only the edit's conflicts get probes. */
 export async function transactionScopeOf(
-  { files }: Edit,
+  { files, conflicts = [] }: Edit,
   onDisk: SavedProject,
   texts: ReadonlyMap<string, string>,
+  withRisks = true,
 ): Promise<TransactionScope> {
   const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
   const [former, now] = [await openEditedProject(onDisk, texts), await openEditedProject(onDisk, edited)];
@@ -22,9 +23,10 @@ export async function transactionScopeOf(
     .update(JSON.stringify([...edited.values()]))
     .digest('hex');
   return withProbes(
-    enclosedRisksOf(former.scene, files, now.scene),
+    withRisks ? enclosedRisksOf(former.scene, files, now.scene) : { acting: [], aborting: [], undoing: [], slow: [] },
     prefix.slice(0, 12),
     (path) => saved?.scene.project.textOf(path) ?? '',
+    conflicts.map((conflict) => ({ ...conflict, site: codeAtLine(now.scene, conflict.path, conflict.editedLine ?? conflict.line) })),
   );
 }
 
@@ -33,12 +35,18 @@ export function withProbes(
   { acting, aborting, undoing, slow }: EnclosedRisks,
   prefix: string,
   savedText: (path: string) => string,
+  conflictSites: readonly (EditConflict & { readonly site: ExprSite | undefined })[] = [],
 ): TransactionScope {
   const placeOf = (site: ExprSite) => namedPlaceOf(site, savedText(site.file.path));
   const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
-  const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {
+  const conflicts = conflictSites.map((conflict, index) => ({ ...conflict, id: `${prefix}-conflict-${index}` }));
+  const all = [
+    ...probes.map((probe) => ({ file: probe.file, insertions: probeAround(probe) })),
+    ...conflicts.flatMap(({ site, id }) => (site ? { file: site.file, insertions: probeBefore(site, id) } : [])),
+  ];
+  const texts = [...groupBy(all, ({ file }) => file)].map(([file, own]) => {
     // All stages of a pipeline start at the same offset, so the probe of the last (largest) stage must be outermost.
-    const insertions = own.flatMap(probeAround).sort((x, y) => y.start - x.start || x.size - y.size);
+    const insertions = own.flatMap((each) => each.insertions).sort((x, y) => y.start - x.start || x.size - y.size);
     return [
       file.path,
       insertions.reduce((text, { start, end, code }) => text.slice(0, start) + code + text.slice(end), file.text),
@@ -47,6 +55,7 @@ export function withProbes(
   return {
     texts: new Map(texts),
     probes: probes.map((probe) => ({ id: probe.id, ...placeOf(probe) })),
+    conflicts: conflicts.map(({ site: _, ...conflict }) => conflict),
     aborting: aborting.map(placeOf),
     undoing: undoing.map(placeOf),
     slow: slow.map(placeOf),
@@ -67,6 +76,16 @@ function probeAround({ file, e, id }: ExprSite & { readonly id: string }) {
   return [
     { start, end: start, size, code: opening },
     { start: end, end, size, code: '))' },
+  ];
+}
+
+/** Unlike `probeAround`, this fires even if the expression raises or never returns. It is outside any other probe of the expression. */
+function probeBefore({ e: { range } }: ExprSite, id: string) {
+  const { start, end } = range;
+  const size = end - start + 0.5;
+  return [
+    { start, end: start, size, code: `(Elixir.Netsplit.Race.Covered.reach("${id}"); ` },
+    { start: end, end, size: -size, code: ')' },
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Renders the tried edits and their proofs as text or JSON. */
 import { structuredPatch } from 'diff';
-import type { EditedFile, Fix, NamedPlace, WithheldEdit } from '../../../../lab/race/proof/edit';
+import type { Edit, EditedFile, Fix, NamedPlace, WithheldEdit } from '../../../../lab/race/proof/edit';
 import type { PathFormatter } from '../../files/shown-paths';
 import { type Colours, noColours, oneLine, printable } from '../../terminal/text';
 import type { FixTarget } from './choice';
@@ -57,7 +57,9 @@ export function unprovenFixParagraphs(
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
     const { withheld } = fix;
-    const outcome = withheld ? 'an edit ends the race, but needs your review.' : 'no edit passed.';
+    const outcome = withheld
+      ? `an edit ${chosen.finding.failure.rule.startsWith('race-') ? 'ends the race' : 'passes'}, but needs your review.`
+      : 'no edit passed.';
     const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : outcome);
     const rejected = fix.tried.filter(({ title, reason }) => title !== withheld?.edit.title || reason !== withheld.reason);
     const first = withheld && attempts.find((other) => other.fix.status === 'unproven' && isSameEdit(other.fix.withheld, withheld))?.chosen;
@@ -97,7 +99,7 @@ function withheldEditLines(
 
 const withheldEditLabel = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not fully run' : 'Not recommended');
 
-function jsonWithheld({ edit: { title, caveats, files, callersNotRun }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
+function jsonWithheld({ edit: { title, caveats, conflicts, files, callersNotRun }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
   const hunks = files.flatMap((file) => hunkLines(file, shown, noColours)).join('\n');
   return {
     ...doubt,
@@ -105,11 +107,15 @@ function jsonWithheld({ edit: { title, caveats, files, callersNotRun }, ...doubt
     verdict: withheldEditLabel(doubt.because),
     title,
     caveats,
+    conflicts: jsonConflicts(conflicts, shown),
     callersNotRun: jsonCallers(callersNotRun, shown),
     files: jsonFiles(files, shown),
     hunks,
   };
 }
+
+const jsonConflicts = (conflicts: Edit['conflicts'], shown: PathFormatter) =>
+  (conflicts ?? []).map(({ path, line, message }) => ({ path: shown(path), line, message }));
 
 const jsonCallers = (callers: readonly NamedPlace[] | undefined, shown: PathFormatter) =>
   (callers ?? []).map((caller) => ({ ...caller, path: shown(caller.path) }));
@@ -125,11 +131,12 @@ export function jsonFix({ chosen, fix }: FixAttempt, attempts: readonly FixAttem
     const by = attempts[fix.by]?.chosen;
     return { status, proof: fix.proof, curedBy: { path: by?.path, line: by?.line }, tried };
   }
-  const { title, caveats, files, callersNotRun } = fix.edit;
+  const { title, caveats, conflicts, files, callersNotRun } = fix.edit;
   return {
     status,
     title,
     caveats,
+    conflicts: jsonConflicts(conflicts, shown),
     callersNotRun: jsonCallers(callersNotRun, shown),
     proof: fix.proof,
     files: jsonFiles(files, shown),

@@ -6,15 +6,15 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
-import { contains, type Range } from '../../../text/positions';
+import { contains, type Place, type Range } from '../../../text/positions';
 
 /**
- * Whether a call outside `section` writes to the same store, and may use the same table and key. Ignores start-up code, unused private
+ * Finds a call outside `section` that writes to the same store, and may use the same table and key. Ignores start-up code, unused private
  * functions and writes under `:global.trans`.
  */
-export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section: Range): boolean {
+export function otherWriterOf(code: Code, file: FileFacts, write: Call, section: Range): Place | undefined {
   const site = callSiteOf(file, write);
-  if (!site) return false;
+  if (!site) return undefined;
   const own = stepAt(site);
   const isWrite = ({ calls }: Step): boolean =>
     calls === own.calls || (calls.startsWith(`${write.module}.`) && nounOfWrite(calls.slice(calls.lastIndexOf('.') + 1)) !== undefined);
@@ -32,7 +32,7 @@ export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section
       .slice(0, Math.max(own.arity - 1, write.module === 'GenServer' ? 2 : 0))
       .some(({ constant }, at) => constant !== undefined && (args[at]?.constant ?? constant) !== constant);
   const isInside = (each: CallSite): boolean => placeOf(each).path === file.path && contains(section, placeOf(each).range);
-  return others.some(
+  const other = others.find(
     (each) =>
       !isInside(each) &&
       !(each.function.isPrivate && callersOfFunction(code, each.function).length === 0) &&
@@ -40,4 +40,5 @@ export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section
       !stepAt(each).under.includes(':global.trans') &&
       (each.function === site.function || !/^(?:init|start|start_link)$/.test(each.function.name)),
   );
+  return other && placeOf(other);
 }

@@ -14,12 +14,9 @@ import { type FileFacts, type FunctionDef, parentOf } from '../../../elixir/fact
 import { calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
 import { fieldChecksBefore, readsField } from './row-checks';
 
-/** Whether code may set a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
-export const reloadMayLoseChanges = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
-  maySetFieldInMemory(code, rows, (field) => !kept.includes(field));
-
-export const maySetFieldInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
-  mayBeInHistory(code, rows, ([e, file]) => !isReload(file, e) && fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
+/** Finds code that may set a wanted field of the struct in memory, which a reload would overwrite. */
+export const fieldSetInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): ExprInFile | undefined =>
+  findInHistory(code, rows, ([e, file]) => !isReload(file, e) && fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
 
 /** Matches `Map.merge(row, Map.take(current, fields))`, where `current` comes from the database. */
 function isReload(file: FileFacts, e: Expr): boolean {
@@ -28,9 +25,9 @@ function isReload(file: FileFacts, e: Expr): boolean {
   return read !== undefined && isRepoCall(read);
 }
 
-/** Whether a caller may test the field before it passes the row on. A lock in the callee leaves that check stale. */
-export function isCheckedByCaller(code: Code, row: ExprInFile, field: string): boolean {
-  return mayBeInHistory(code, [row], ([e, file]) => {
+/** Finds where a caller may test the field before it passes the row on. A lock in the callee leaves that check stale. */
+export function callerCheckOf(code: Code, row: ExprInFile, field: string): ExprInFile | undefined {
+  return findInHistory(code, [row], ([e, file]) => {
     const call = parentOf(file, e);
     if (call?.kind !== 'call') return false;
     return (
@@ -51,15 +48,15 @@ export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index
 }
 
 /**
- * Whether `matches` holds for one of the rows, an argument that passes it, or an expression that modifies it. Also true if the trace is
- * incomplete.
+ * Finds one of the rows, an argument that passes it, or an expression that modifies it, for which `matches` holds. If the trace is
+ * incomplete, returns where it ends.
  */
-function mayBeInHistory(code: Code, rows: readonly ExprInFile[], matches: (step: ExprInFile) => boolean): boolean {
+function findInHistory(code: Code, rows: readonly ExprInFile[], matches: (step: ExprInFile) => boolean): ExprInFile | undefined {
   const keyOf = ([e, file]: ExprInFile): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
   for (const [e, file] of reached.values()) {
     const { sources, isPartial } = rowModificationFlow.into(file, baseOf(e) ?? e, code, [everythingButFields]);
-    if (isPartial) return true;
+    if (isPartial) return [e, file];
     for (const { found, at } of sources) {
       const home = at.path === file.path ? file : code.factsAt(at.path);
       const source = home?.byId[found];
@@ -69,7 +66,7 @@ function mayBeInHistory(code: Code, rows: readonly ExprInFile[], matches: (step:
       for (const row of next) reached.set(keyOf(row), row);
     }
   }
-  return [...reached.values()].some(matches);
+  return [...reached.values()].find(matches);
 }
 
 const isInMap = (path: Selectors): boolean => path.some((selector) => selector.startsWith('.'));

@@ -31,7 +31,7 @@ import { ectoFunctions, isMulti } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { readsOneRow } from './commits';
-import { fieldOf } from './row-checks';
+import { fieldOf, readsField } from './row-checks';
 
 interface Addition {
   readonly field: string;
@@ -75,6 +75,14 @@ function editedFieldOf(file: FileFacts, value: Expr, isEdited = false): Field | 
   if (e.kind === 'binary' && e.operator === '||') return editedFieldOf(file, e.left, isEdited);
   if (e.kind === 'call' && e.args[0] && mapEdits.includes(calledName(e))) return editedFieldOf(file, e.args[0], true);
   return isEdited && e.kind === 'field' ? e : undefined;
+}
+
+/** Whether the new map has a value that is computed from the old one, so that a repetition changes it again. */
+export function isCountingEdit(file: FileFacts, value: Expr, field: string): boolean {
+  const e = resolveUpToLoad(file, value);
+  if (e.kind !== 'call' || !e.args[0] || !mapEdits.includes(calledName(e))) return false;
+  const isComputed = e.name.startsWith('update') || e.args.slice(1).some((arg) => arg.kind === 'fn' || readsField(file, arg, field));
+  return isComputed || isCountingEdit(file, e.args[0], field);
 }
 
 /** Returns the updates that write a whole map column, after some of its keys were changed in memory. */

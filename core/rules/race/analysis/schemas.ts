@@ -50,6 +50,8 @@ export const schemasDefinedIn = (file: FileFacts) =>
       key: primaryKeyOf(module),
       parents: parts.flatMap(({ name, args: [, parent] }) => (name === 'belongs_to' && parent?.kind === 'alias' ? parent.name : [])),
       isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
+      hasKeyFields: parts.some(({ args }) => isAtom(keywordValue(args.at(-1), 'primary_key'), 'true')),
+      fields: parts.flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
       hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
       /** The fields whose column has another name. */
       renamed: parts.flatMap(({ args }) => {
@@ -60,6 +62,10 @@ export const schemasDefinedIn = (file: FileFacts) =>
       unloaded: parts.filter(isUnloaded).flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
     };
   });
+
+/** The project's schemas with a table that have this field. */
+export const schemasWithField = (code: Code, field: string) =>
+  code.gather(['schema'], schemasDefinedIn).flatMap(({ data }) => (data.table !== undefined && data.fields.includes(field) ? data : []));
 
 const isUnloaded = ({ name, args }: Call): boolean =>
   /^(?:belongs_to|has_\w+|many_to_many)$/.test(name) ||

@@ -4,7 +4,9 @@ import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsAt, type FileFacts } from '../../../elixir/facts';
 import { calledName, callsBelow, containsKind } from '../../../elixir/ir';
-import { argumentCodeOf, suggestToLab, writtenModuleOf } from '../../../lint/edits/code';
+import { withConflicts } from '../../../lint/conflicts';
+import { argumentCodeOf, suggestFix, writtenModuleOf } from '../../../lint/edits/code';
+import { conflictAt } from '../../../lint/edits/places';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { Range } from '../../../text/positions';
@@ -23,8 +25,9 @@ export function multicastSuggestions(file: FileFacts, callee: Range): readonly S
   if (!isRepeatable || /fetch|store/.test(call.name) || !statementConsistsOf(statement, call)) return [];
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
   const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
-  return suggestToLab(
-    { title: 'Make the same change on the other nodes', caveat: 'A node that is disconnected misses it, so add an expiry too.' },
-    insertBefore(file, call, remote),
+  const advice = 'The other nodes get this change later, or not at all while they are disconnected. Check that the entries also expire.';
+  return withConflicts(
+    [conflictAt(file, call, advice)],
+    suggestFix('Make the same change on the other nodes', insertBefore(file, call, remote)),
   );
 }

@@ -7,6 +7,7 @@ import { calledFunction } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { codeOf, elixir } from '../../../lint/edits/code';
+import { conflictAt } from '../../../lint/edits/places';
 import { type CriticalStatements, exprsOf, isKnownBefore, wrapSection } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 
@@ -29,6 +30,7 @@ export function lockSuggestion(
   code: Code,
   file: FileFacts,
   section: CriticalStatements,
+  write: Call,
   { resource, isLocal, mayBeApart, barrier }: Lock,
 ): Suggestion | undefined {
   const own = section.statements[0] && functionClauseOf(file, section.statements[0])?.def;
@@ -49,9 +51,20 @@ export function lockSuggestion(
       [node()]
     )`;
   return {
-    class: 'lab',
+    class: 'fix',
     title: isLocal ? 'Read and write under a lock on this node' : 'Read and write under a :global.trans lock',
-    caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition, and waits while a node is silent.'}`,
+    caveat: isLocal
+      ? undefined
+      : mayBeApart
+        ? 'It needs connected nodes, and no cluster was found.'
+        : 'It does not hold across a partition, and waits while a node is silent.',
+    conflicts: [
+      conflictAt(
+        file,
+        write,
+        'The lock excludes only writers that take it. Check that no other code writes this value, or give it the same lock.',
+      ),
+    ],
     edits: [wrapSection(file, section, isLocal ? onNode : inCluster, lastStep)],
   };
 }

@@ -4,8 +4,10 @@ import { sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, onlyClauseOf } from '../../../elixir/ir';
-import { assignmentCode, codeOf, renameCall, replaceCode, suggestToLab } from '../../../lint/edits/code';
+import { withConflicts } from '../../../lint/conflicts';
+import { assignmentCode, codeOf, renameCall, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
+import { conflictAt } from '../../../lint/edits/places';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
@@ -55,13 +57,14 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
     `Enum.each(${stale}, fn row -> :ets.delete_object(${name}, row) end)`,
     ...(isUsed && !isLoop ? ['true'] : []),
   ];
-  return suggestToLab(
-    {
-      title: 'Insert the new rows first, then delete the stale ones',
-      caveat: 'Each refresh copies the table to the heap. If it is large, fill a second table and swap them instead.',
-    },
-    removeStatement(file, cleared),
-    replaceCode(file, filled.range, code.join('\n')),
+  const label = {
+    title: 'Insert the new rows first, then delete the stale ones',
+    caveat: 'Each refresh copies the table to the heap. If it is large, fill a second table and swap them instead.',
+  };
+  const advice = 'Readers will briefly see old and new rows together. Check that none needs the rows of one refresh alone.';
+  return withConflicts(
+    [conflictAt(file, clear, advice)],
+    suggestFix(label, removeStatement(file, cleared), replaceCode(file, filled.range, code.join('\n'))),
   );
 }
 

@@ -25,7 +25,7 @@ import { restOfBlock } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains, lineEnding } from '../../../text/positions';
 import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
-import { hasOtherWriter } from '../analysis/other-writers';
+import { otherWriterOf } from '../analysis/other-writers';
 import { lockSuggestion } from './critical-section';
 
 /** Whether the statement is just `call`, `true = call` or `variable = call`. */
@@ -91,9 +91,10 @@ export function insertNewSuggestions(code: Code, file: FileFacts, found: Conditi
       replaceCode(file, range, attempt),
     );
   }
-  if (isRunByMany(code, file, insert) || hasOtherWriter(code, file, insert, (choice ?? absent).range)) return [];
+  if (isRunByMany(code, file, insert) || otherWriterOf(code, file, insert, (choice ?? absent).range)) return [];
   const section = criticalStatementsOf(file, [asked, insert]);
   const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;
-  const lock = section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, { resource, isLocal: true }) : undefined;
+  const lock =
+    section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, insert, { resource, isLocal: true }) : undefined;
   return lock ? [lock] : [];
 }

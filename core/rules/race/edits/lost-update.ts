@@ -1,5 +1,5 @@
 /**
- * Chooses the suggestions for a lost update: the store's own atomic operation, or else a compare-and-set, plus a lock for the lab to try.
+ * Chooses the suggestions for a lost update: the store's own atomic operation, or else a compare-and-set, or a lock.
  */
 
 import { callSiteOf, defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
@@ -13,19 +13,23 @@ import { capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import type { Call, Expr } from '../../../elixir/ir';
+import type { Attempt } from '../../../lint/edits/attempt';
 import { codeOf, indented, modulePrefixOf, writtenModuleOf } from '../../../lint/edits/code';
+import { obstacleBetween } from '../../../lint/edits/obstacles';
+import { conflictAt } from '../../../lint/edits/places';
+import { withStoreRepeatConflicts } from '../../../lint/edits/repeats';
 import { criticalStatementsOf, exprsOf, isKnownBefore, wrapSection } from '../../../lint/edits/sections';
-import type { Suggestion } from '../../../lint/rule';
+import type { NoEditReason, Suggestion } from '../../../lint/rule';
 import { clusterEvidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { isCounter, isRate } from '../analysis/ets-counters';
-import { hasOtherWriter } from '../analysis/other-writers';
-import { atomicAdviceOf } from '../analysis/stores';
+import { otherWriterOf } from '../analysis/other-writers';
+import { atomicAdviceOf, isKeyedSet } from '../analysis/stores';
 import { namedCompareAndSet, versionedCompareAndSet } from './compare-and-set';
 import { lockSuggestion } from './critical-section';
-import { incrementSuggestion } from './increment';
+import { additionOf, incrementSuggestion } from './increment';
 import { oneRequestSuggestion } from './one-request';
 import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
@@ -37,10 +41,64 @@ export const updatesOverlapping = (update: LostUpdate, all: readonly LostUpdate[
   all.filter(({ read, write }) => read.call.id < update.write.call.id && update.read.call.id < write.call.id);
 
 /**
- * Returns the suggestions for `update`. `all` holds the file's lost updates: overlapping ones, as in a transfer between two keys, must
- * share one lock.
+ * Returns the edits for `update`. `all` holds the file's lost updates: overlapping ones, as in a transfer between two keys, must share one
+ * lock. `own` are the calls that an edit makes atomic.
  */
-export function lostUpdateSuggestions(
+export function lostUpdateEditsOf(
+  code: Code,
+  file: FileFacts,
+  update: LostUpdate,
+  all: readonly LostUpdate[],
+  project: ProjectFacts | undefined,
+  own: readonly Expr[],
+): Attempt {
+  const suggestions = withStoreRepeatConflicts(code, file, update.write.call, own, lostUpdateSuggestions(code, file, update, all, project));
+  return suggestions.length > 0 ? suggestions : obstacleOf(code, file, update, all, own);
+}
+
+function obstacleOf(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[], own: readonly Expr[]): NoEditReason {
+  const [read, write] = [update.read.call, update.write.call];
+  const section = criticalStatementsOf(file, [read, write]);
+  if (section && readsCache({ code, file, update, section }))
+    return conflictAt(file, read, "This reads this node's cache of another store, and a lock would not make that copy current.");
+  if (write.module === ':ets' && !isKeyedSet(file, update.write.store))
+    return conflictAt(
+      file,
+      write,
+      'The table is a bag, or has its key in another position, and the edits need a set whose key comes first.',
+    );
+  const second = updatesOverlapping(update, all).find((each) => each.write.call !== write);
+  if (second)
+    return conflictAt(
+      file,
+      second.write.call,
+      'This write belongs to the same change, and an atomic operation of the store makes only one.',
+    );
+  const between = obstacleBetween(code, file, read, write, own);
+  if (between) return between;
+  const hasAtomicStep = write.module === ':ets' ? isCounter(file, update) : atomicAdviceOf(file, update) || requestOf(code, file, write);
+  const lockless = section && !hasAtomicStep ? obstacleToLock({ code, file, update, section }) : undefined;
+  if (lockless) return lockless;
+  if (!hasAtomicStep && reachesExternalStore(code, callSiteOf(file, write)))
+    return conflictAt(
+      file,
+      write,
+      'This writes to a store outside the cluster, which needs its own transaction: a lock among the nodes does not hold in a partition.',
+    );
+  return additionOf(file, update)
+    ? conflictAt(
+        file,
+        write,
+        "The code around this write does more than add to the stored number, so the store's increment cannot replace it.",
+      )
+    : conflictAt(
+        file,
+        update.write.value,
+        'The new value is not the old one plus an amount, and Netsplit knows no atomic operation of this store that computes it.',
+      );
+}
+
+function lostUpdateSuggestions(
   code: Code,
   file: FileFacts,
   update: LostUpdate,
@@ -130,26 +188,34 @@ function runsInLoop(file: FileFacts, e: Expr): boolean {
   return sitesLeadingTo([e], { callers, limits: { hops: 3 } }).some((site) => [site, ...ancestorsOf(file, site)].some(isLoopBody));
 }
 
-function lostUpdateLockSuggestion(
-  { code, file, update, section }: LostUpdateContext,
-  isOneKey: boolean,
-  mayBeApart = false,
-): Suggestion | undefined {
+const isStoredIn = (code: Code, { module, name, args }: Call, kind: 'cast' | 'table'): boolean =>
+  storageKindsOf(code, { calls: `${module}.${name}`, arity: args.length }).has(kind);
+
+/** Finds what would make a lock around the section useless or too costly. */
+function obstacleToLock({ code, file, update: { read, write }, section }: LostUpdateContext): NoEditReason | undefined {
+  const { call } = write;
+  const isCast = isStoredIn(code, call, 'cast');
+  // If the function both writes a table and casts, it is unknown which of the two performs the write.
+  const mayBeInFlight = isCast && (isStoredIn(code, call, 'table') || /^:(?:e?rpc|ra)$/.test(call.module ?? ''));
+  if (mayBeInFlight || findInExpr(asyncCallSearch, code, file, call))
+    return conflictAt(file, call, 'This write may be asynchronous, and so may still be on its way when a lock is released.');
+  if (/^(?:local|leader)_query$/.test(read.call.name))
+    return conflictAt(file, read.call, 'This query may return an old value, also under a lock: change the value in one command instead.');
+  if (isOneOff(file, call)) return conflictAt(file, call, 'This code runs once, beside an application that would not take its lock.');
+  const other = otherWriterOf(code, file, call, section.range);
+  if (other) return { ...other, message: 'This writes to the same store, and would not wait for a lock around the update.' };
+  if (section.statements.some((statement) => runsInLoop(file, statement)))
+    return conflictAt(file, call, 'This runs in a loop, where a lock for each element would cost more than the work itself.');
+  const isLockFree = /^:(?:atomics|counters)$/.test(call.module ?? '');
+  return isLockFree ? conflictAt(file, call, 'This array is meant to work without locks, and the update is no plain addition.') : undefined;
+}
+
+function lostUpdateLockSuggestion(subject: LostUpdateContext, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
+  if (obstacleToLock(subject)) return undefined;
+  const { code, file, update, section } = subject;
   const { read, write } = update;
   const { call } = write;
-  const backing = storageKindsOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
-  const isCast = backing.has('cast');
-  // If the function both writes a table and casts, it is unknown which of the two performs the write.
-  if (isCast && backing.has('table')) return undefined;
-  // A lock does not help with a possibly stale read, or with an asynchronous write that may still be in flight.
-  if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
-  if (findInExpr(asyncCallSearch, code, file, call)) return undefined;
-  // Other writers would not take the lock. This includes the application, if the code is a migration.
-  if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
-  // Suggest no lock inside a loop: one per element would probably cost more than the work itself.
-  if (section.statements.some((statement) => runsInLoop(file, statement))) return undefined;
-  // `:atomics` and `:counters` are used precisely to avoid locks.
-  if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
+  const isCast = isStoredIn(code, call, 'cast');
   const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
   const writing = isAccessorUpdate(update) ? update.writing : undefined;
   const isServer = writing ? /^(?:message|raft)$/.test(writing.via) : call.module === 'Agent' || call.module === ':ets';
@@ -162,7 +228,7 @@ function lostUpdateLockSuggestion(
   const keys = place.filter((key) => key !== store && key !== writing?.target).map(known);
   const holder = known(store) ?? owner;
   const resource = keys.length === 0 || keys.includes(undefined) ? holder : `{${[...new Set([holder, ...keys])].join(', ')}}`;
-  return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
+  return lockSuggestion(code, file, section, call, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
 }
 
 /** Suggests the store's own atomic operation. The suggestion has a caveat if the user needs to verify something. */

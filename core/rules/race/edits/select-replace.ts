@@ -11,6 +11,7 @@ import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction, addFunctionClause } from '../../../lint/edits/definitions';
 import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { conflictAt } from '../../../lint/edits/places';
 import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
 import { criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
@@ -81,8 +82,15 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     ? mayBeMissing && def.clauses.length === 1 && addFunctionClause(file, def, swapMissingRowClause)
     : addFunction(file, read, `${comment}\n${mayBeMissing ? `${swapMissingRowClause}\n\n` : ''}${swapFoundRowClause}`);
   return {
-    class: 'lab',
+    class: 'fix',
     title: 'Swap the row with :ets.select_replace, and retry',
+    conflicts: [
+      conflictAt(
+        file,
+        write.call,
+        'After a collision, the whole function runs again. Check that it may, and that no other writer overwrites the row with a plain insert.',
+      ),
+    ],
     edits: [...edits, ...removeUnusedHelpers(file, inserts, edits), ...(helper ? [helper] : [])],
   };
 }

@@ -30,8 +30,9 @@ import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
 import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { conflictAt } from '../../../lint/edits/places';
 import { type CriticalStatements, criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
-import type { Suggestion } from '../../../lint/rule';
+import type { Conflict, Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import {
@@ -75,8 +76,7 @@ interface ColumnIncrement extends CounterStep {
 }
 
 /**
- * Suggests `:ets.update_counter`. `all` holds the file's lost updates. If `all` is omitted, or another write could overwrite the count, the
- * edit has class `lab` instead of `fix`.
+ * Suggests `:ets.update_counter`. `all` holds the file's lost updates. Each that could overwrite the count is a conflict.
  */
 export function updateCounterSuggestion(
   code: Code,
@@ -86,7 +86,7 @@ export function updateCounterSuggestion(
 ): CounterEdit | undefined {
   const counter = counterOf(code, file, update);
   const tests = counter && testsBefore(counter);
-  if (!counter || !tests || tests.length > 1) return undefined;
+  if (!counter || !isKeyedSet(file, update.write.store) || !tests || tests.length > 1) return undefined;
   const edits = tests[0]
     ? clampedIncrementEdits(counter, tests[0])
     : (replaceWriteWithIncrement(counter) ?? incrementInCaseSubject(counter));
@@ -94,35 +94,45 @@ export function updateCounterSuggestion(
   const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
   const replaced = counter.section.statements.flatMap(callsBelow).filter((call) => edits.some(({ range }) => contains(range, call.range)));
   const helpers = removeUnusedHelpers(file, replaced, edits);
+  const conflicts = all ? conflictingWritersOf(counter, all) : [];
   return {
     title: 'Use :ets.update_counter',
-    class: all && isKeyedSet(file, update.write.store) && hasNoConflictingWriter(counter, all) ? 'fix' : 'lab',
+    class: 'fix',
+    ...(conflicts.length > 0 && { conflicts }),
     caveat: tests[0] ? 'A stored number beyond the limit becomes the limit.' : isConstant ? undefined : 'The amount must be an integer.',
     edits: [...edits, ...helpers],
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
   };
 }
 
-/** Whether no other lost update in this file overwrites the count, and no insert stores a float in it. */
-function hasNoConflictingWriter({ code, file, row, sums }: CounterUpdate, all: readonly LostUpdate[]): boolean {
+/** The other lost updates in this file that overwrite the count, and the inserts that store a float in it. */
+function conflictingWritersOf({ code, file, row, sums }: CounterUpdate, all: readonly LostUpdate[]): readonly Conflict[] {
   const mayBeSame = (other: WrittenRow): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
     return other.table === row.table && (own === undefined || theirs === undefined || own === theirs);
   };
-  return !conflictingWritesIn(all, { code, file }).some((other) => mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)));
+  return conflictingWritesIn(all, { code, file }).flatMap((other) =>
+    mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)) ? other.conflict : [],
+  );
 }
 
 /** Returns the rows written by lost updates that `update_counter` cannot replace, and the columns in which an insert stores a float. */
-const conflictingWritesIn = onceFor(
-  (all: readonly LostUpdate[], { code, file }: Pick<CounterUpdate, 'code' | 'file'>): readonly WrittenRow[] => {
-    const rowsOf = (calls: readonly Call[]): readonly WrittenRow[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
-    const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
-      const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
-      return columns.size > 0 ? { ...row, columns } : [];
+const conflictingWritesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<CounterUpdate, 'code' | 'file'>) => {
+  const rowsOf = (calls: readonly Call[], advice: string) =>
+    calls.flatMap((call) => {
+      const row = rowWrittenBy(code, file, call);
+      return row ? { ...row, conflict: conflictAt(file, call, advice) } : [];
     });
-    return [...fractional, ...rowsOf(all.filter((each) => !updateCounterSuggestion(code, file, each)).map(({ write }) => write.call))];
-  },
-);
+  const fractional = rowsOf(
+    callsTo(file, [':ets.insert/2']),
+    'This stores a float, on which `:ets.update_counter` raises. Store an integer.',
+  ).flatMap((row) => {
+    const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
+    return columns.size > 0 ? { ...row, columns } : [];
+  });
+  const racy = all.filter((each) => !updateCounterSuggestion(code, file, each)).map(({ write }) => write.call);
+  return [...fractional, ...rowsOf(racy, 'This writes back a count that it has read, over any increment in between. Make it atomic too.')];
+});
 
 function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: { call: write } }: LostUpdate): CounterUpdate | undefined {
   const [row, section, reading] = [rowWrittenBy(code, file, write), criticalStatementsOf(file, [read, write]), { code, file, read }];

@@ -19,8 +19,10 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, pairsOf } from '../../../elixir/ir';
-import { codeOf, modulePrefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
+import { withConflicts } from '../../../lint/conflicts';
+import { codeOf, modulePrefixOf, replaceCode, spliceArguments, suggestFix } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
+import { conflictAt } from '../../../lint/edits/places';
 import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
 import { caseCode } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -81,7 +83,9 @@ export function upsertOrRetrySuggestions(
   if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) {
     const upsert = upsertOf(file, project, found);
     if (!upsert) return [];
-    return relyingOnEcto(scene, file, [upsert.insert], suggestToLab({ title: 'Upsert, and return the stored row', caveat }, upsert.edit));
+    const advice = 'The request that loses the race gets the stored row, and its own values are dropped. Check that callers accept that.';
+    const upserting = suggestFix({ title: 'Upsert, and return the stored row', caveat }, upsert.edit);
+    return withConflicts([conflictAt(file, upsert.insert, advice)], relyingOnEcto(scene, file, [upsert.insert], upserting));
   }
 
   const clause = functionClauseOf(file, insert);
@@ -106,5 +110,7 @@ export function upsertOrRetrySuggestions(
     insert.name === 'insert' ? 'result -> result' : unwrapped,
   ]);
   const label = { title: 'Start over if another request inserted the row first', caveat };
-  return relyingOnEcto(scene, file, [insert], suggestToLab(label, replaceCode(file, insert.range, retrying)));
+  const advice = 'The request that loses the race runs this function again. Check that its lookup then finds the row, or it never ends.';
+  const startingOver = suggestFix(label, replaceCode(file, insert.range, retrying));
+  return withConflicts([conflictAt(file, asked, advice)], relyingOnEcto(scene, file, [insert], startingOver));
 }

@@ -10,8 +10,10 @@ import {
 import { isSameCode } from '../../../analysis/values/same-code';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, containsKind, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
+import { withConflicts } from '../../../lint/conflicts';
 import { replace } from '../../../lint/edits/basic';
-import { clauseCode, codeOf, indented, replaceCode, suggestFix, suggestToLab } from '../../../lint/edits/code';
+import { clauseCode, codeOf, indented, replaceCode, type Suggest, suggestFix } from '../../../lint/edits/code';
+import { conflictAt } from '../../../lint/edits/places';
 import { retryCallCode } from '../../../lint/edits/retries';
 import { criticalStatementsOf, wrapSection } from '../../../lint/edits/sections';
 import { addCaseClause, caseOnCallCode, restOfBlock } from '../../../lint/edits/statements';
@@ -31,13 +33,13 @@ export function startRaceSuggestions(file: FileFacts, race: Race): readonly Sugg
   return found.length > 0 ? found : suggestStartUnderLock(file, race);
 }
 
-/** Whether the code after the start makes a call that the "found" branch does not. The loser of the race would repeat that setup. */
-function setsUpProcess(file: FileFacts, { lookup, start }: Race, following: readonly Expr[]): boolean {
+/** Finds code after the start that makes a call that the "found" branch does not. The loser of the race would repeat that setup. */
+function setupAfterStart(file: FileFacts, { lookup, start }: Race, following: readonly Expr[]): Expr | undefined {
   const whenFound = branchesMatchingResultOf(file, lookup).flatMap(({ body }) =>
     contains(body.range, start.range) ? [] : callsBelow(body),
   );
   const isShared = (call: Call): boolean => whenFound.some((other) => isSameCode(other, call));
-  return following.some((e) => !calledName(e).startsWith('Logger.') && !callsBelow(e).every(isShared));
+  return following.find((e) => !calledName(e).startsWith('Logger.') && !callsBelow(e).every(isShared));
 }
 
 function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[] {
@@ -49,7 +51,10 @@ function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[
   const pid = pattern?.kind === 'tuple' && tagOf(pattern) === 'ok' && pattern.items.length === 2 ? pattern.items[1] : undefined;
   if (!parent || !pattern || pid?.kind !== 'variable') return [];
   const following = success ? statementsOf(success.body) : statementsAfter(file, parent);
-  const suggest = setsUpProcess(file, race, following) ? suggestToLab : suggestFix;
+  const setup = setupAfterStart(file, race, following);
+  const advice =
+    'The caller that loses the race also runs this, for a process that it did not start. If it must run once, move it to `init/1`.';
+  const suggest: Suggest = (...given) => withConflicts(setup ? [conflictAt(file, setup, advice)] : [], suggestFix(...given));
   const taken = (name: string) => `{:error, {:already_started, ${name}}}`;
   if (parent.kind === 'case' && success)
     return suggest(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd(), 1));
@@ -98,5 +103,7 @@ function suggestStartUnderLock(file: FileFacts, { lookup, start }: Race): readon
   if (!name || !section || isInCapture(file, lookup)) return [];
   const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
   const caveat = 'The lock does not hold across a partition, and waits while a node is silent.';
-  return suggestToLab({ title: 'Look it up and start it under a cluster-wide lock', caveat }, wrapSection(file, section, locked));
+  const advice = 'The lock excludes only callers that take it. Check that no other code starts a process under this name.';
+  const locking = suggestFix({ title: 'Look it up and start it under a cluster-wide lock', caveat }, wrapSection(file, section, locked));
+  return withConflicts([conflictAt(file, start, advice)], locking);
 }

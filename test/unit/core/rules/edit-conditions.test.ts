@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../core/elixir/extract';
+import { isReady } from '../../../../core/lint/conflicts';
 import { lint } from '../../../../core/lint/linter';
 import type { Suggestion } from '../../../../core/lint/rule';
 import { rules } from '../../../../core/rules';
@@ -112,7 +113,7 @@ const incrementFor = (body: string) =>
       def find(code), do: Repo.get_by(Payment, code: code)
       def close(payment), do: ${set('code: nil')}
     end`,
-  ).filter((edit) => edit.class !== 'lab');
+  ).filter(isReady);
 
 testEach('the increment', incrementFor, {
   offered: {

@@ -1,6 +1,7 @@
 /** Near misses of fixes and suggestions: code that an edit would make worse, beside the form that keeps its edit. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isReady } from '../../../../core/lint/conflicts';
 import { rules } from '../../../../core/rules/index';
 import { safetyOf } from '../../../../core/workspace/fixing';
 import { type Files, findingsOf, mixFile, moduleFile } from '../../../support/variations';
@@ -8,7 +9,7 @@ import { type Files, findingsOf, mixFile, moduleFile } from '../../../support/va
 /** For each finding of the rule: `safe` or `unsafe` for a fix, or else `suggestion` or `none`. */
 const editsIn = (rule: string, code: string): string =>
   findingsOf(rule, moduleFile('Depot.Sample', code))
-    .map((finding) => safetyOf(finding) ?? (finding.suggestions?.().some((each) => each.class !== 'lab') ? 'suggestion' : 'none'))
+    .map((finding) => safetyOf(finding) ?? (finding.suggestions?.().some(isReady) ? 'suggestion' : 'none'))
     .join(' ');
 
 function check(name: string, rule: string, cases: readonly (readonly [code: string, expected: string])[]): void {

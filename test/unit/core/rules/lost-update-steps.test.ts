@@ -1,6 +1,7 @@
 /** Tests that a lost update gets an edit only if its callers, their plugs and hooks, and what its inserts write are known. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isReady } from '../../../../core/lint/conflicts';
 import { findingsOf, moduleFile } from '../../../support/variations';
 
 const wallets = moduleFile(
@@ -30,7 +31,7 @@ function check(name: string, hasEdit: boolean, callers: readonly (string | Recor
     const files = typeof code === 'string' ? moduleFile('Depot.Hook', code) : code;
     const findings = findingsOf('repo-read-modify-write', { ...wallets, ...line, ...files });
     assert.equal(findings.length, 1, JSON.stringify(code));
-    return findings[0]?.suggestions?.().some((suggestion) => suggestion.class !== 'lab') ?? false;
+    return findings[0]?.suggestions?.().some(isReady) ?? false;
   };
   test(name, () =>
     assert.deepEqual(
@@ -240,7 +241,7 @@ test("no edit of a store's counter whose old value a caller or a plug may test",
   );
   const plug = `plug :first\ndef first(%{params: %{"id" => id}} = conn, _), do: if(${get}, do: halt(conn), else: conn)`;
   const offered = [web({}), web({ step: `if ${get} == nil, do: ${credit}` }), web({ controller: plug })].map((files) =>
-    findingsOf('kv-get-then-put', { ...counter, ...files }).map(({ suggestions }) => suggestions?.().some((each) => each.class !== 'lab')),
+    findingsOf('kv-get-then-put', { ...counter, ...files }).map(({ suggestions }) => suggestions?.().some(isReady)),
   );
   assert.deepEqual(offered, [[true], [false], [false]]);
 });
@@ -255,7 +256,7 @@ for (const [rule, sum] of Object.entries({
       const bonus = moduleFile('Depot.Bonus', `def add(user) do\n${sum}\n:ok\nend`);
       const [finding] = findingsOf(rule, { ...bonus, ...moduleFile('Depot.Hook', caller) });
       assert.ok(finding);
-      return finding.fix !== undefined || (finding.suggestions?.().some((suggestion) => suggestion.class !== 'lab') ?? false);
+      return finding.fix !== undefined || (finding.suggestions?.().some(isReady) ?? false);
     };
     assert.ok(hasEdit('def claim(user), do: Depot.Bonus.add(user)'));
     assert.ok(!hasEdit('def claim(user), do: :ets.member(:claimed, user) or (Depot.Bonus.add(user) && :ets.insert(:claimed, {user}))'));

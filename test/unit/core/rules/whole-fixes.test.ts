@@ -1,7 +1,11 @@
 /** Tests that fixes for hash rings and registries are withheld if they would not be right for every use. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { hasConflicts } from '../../../../core/lint/conflicts';
+import type { Suggestion } from '../../../../core/lint/rule';
 import { findingsOf, moduleFile } from '../../../support/variations';
+
+const classOf = (suggestion: Suggestion | undefined) => (suggestion && hasConflicts(suggestion) ? 'conflict' : suggestion?.class);
 
 test("hash-ring-forgets-self has a fix only if the ring is the node list's only reader", () => {
   const hasFix = (statement: string): readonly boolean[] => {
@@ -24,18 +28,18 @@ test('accepting :already_started is a fix only if the loser repeats no setup', (
         end
       end`;
     const findings = findingsOf('registry-check-then-act', moduleFile('Depot.Tills', code));
-    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
+    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map(classOf);
   };
   const deposit = 'Depot.Till.deposit(pid, 100)';
   assert.deepEqual(classesWith('Logger.info(inspect(pid)); pid', 'pid'), ['fix']);
   assert.deepEqual(classesWith(deposit, deposit), ['fix']);
-  assert.deepEqual(classesWith(`${deposit}; pid`, 'pid'), ['lab']);
+  assert.deepEqual(classesWith(`${deposit}; pid`, 'pid'), ['conflict']);
 });
 
-test('the edits for a store are left to the lab if the step writes anything else', () => {
+test('the edits for a store have a conflict if the request writes anything else', () => {
   const classesWith = (update: string, other: string) =>
-    findingsOf('kv-get-then-put', moduleFile('Depot.Credit', `def add(key) do\n${update}\n${other}\nend`)).map(
-      ({ suggestions }) => suggestions?.()[0]?.class,
+    findingsOf('kv-get-then-put', moduleFile('Depot.Credit', `def add(key) do\n${update}\n${other}\nend`)).map(({ suggestions }) =>
+      classOf(suggestions?.()[0]),
     );
   for (const [update, offered] of [
     ['n = String.to_integer(Redix.command!(:r, ["GET", key]))\nRedix.command!(:r, ["SET", key, n + 1])', 'fix'],
@@ -43,7 +47,7 @@ test('the edits for a store are left to the lab if the step writes anything else
   ] as const) {
     assert.deepEqual(classesWith(update, 'Logger.info(key)'), [offered]);
     for (const other of ['Redix.command!(:r, ["SADD", "seen", key])', 'Receipts.note(key)'])
-      assert.deepEqual(classesWith(update, other), ['lab'], other);
+      assert.deepEqual(classesWith(update, other), ['conflict'], other);
   }
 });
 
@@ -63,14 +67,14 @@ test('a lock is offered for a debit whose changeset checks the balance again', (
         |> Ecto.Changeset.validate_number(:${validated}, greater_than_or_equal_to: 0)
       end`;
     const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Wallets', code));
-    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
+    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map(classOf);
   };
   assert.deepEqual(classesWith('-', 'balance'), ['fix']);
-  assert.deepEqual(classesWith('+', 'balance'), ['lab']);
-  assert.deepEqual(classesWith('-', 'limit'), ['lab']);
+  assert.deepEqual(classesWith('+', 'balance'), ['conflict']);
+  assert.deepEqual(classesWith('-', 'limit'), ['conflict']);
 });
 
-test('a lock is left to the lab behind a wrapper that reads first, and beside an upsert', () => {
+test('a lock has a conflict behind a wrapper that reads first, and beside an upsert', () => {
   const classesWith = (rest: string) => {
     const code = `
       def credit(id) do
@@ -79,16 +83,16 @@ test('a lock is left to the lab behind a wrapper that reads first, and beside an
       end
       ${rest}`;
     const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Wallets', code));
-    return findings.map(({ suggestions }) => suggestions?.().find(({ title }) => title.startsWith('Lock'))?.class);
+    return findings.map(({ suggestions }) => classOf(suggestions?.().find(({ title }) => title.startsWith('Lock'))));
   };
   const wrapped = (check: string) =>
     `def pay(id, ref), do: once(ref, fn -> credit(id) end)\ndefp once(ref, fun) do\nif ${check} do\nfun.()\nRepo.insert!(%Receipt{ref: ref})\nend\nend`;
   assert.deepEqual(classesWith(wrapped('ref')), ['fix']);
-  assert.deepEqual(classesWith(wrapped('!Repo.get_by(Receipt, ref: ref)')), ['lab']);
+  assert.deepEqual(classesWith(wrapped('!Repo.get_by(Receipt, ref: ref)')), ['conflict']);
   const inserting = (action: string) =>
     `@options [on_conflict: ${action}]\ndef pay(id) do\ncredit(id)\nRepo.insert!(%Line{id: id}, @options)\nend`;
   assert.deepEqual(classesWith(inserting(':nothing')), ['fix']);
-  assert.deepEqual(classesWith(inserting(':replace_all')), ['lab']);
+  assert.deepEqual(classesWith(inserting(':replace_all')), ['conflict']);
 });
 
 const suggestionCounts = (rule: string, code: string): readonly number[] =>

@@ -135,12 +135,12 @@ export function risksOf(scene: EditScope, changed: readonly EnclosingClause[]): 
   return { acting: sites(acting.filter(isWritten)), aborting: sites(aborting), undoing: sites(undoing), slow: sites(slow) };
 }
 
-/** Returns the name of a slow call that the expressions run, themselves or through functions of the project. */
-export function slowCallIn(scene: EditScope, file: FileFacts, held: readonly Expr[]): string | undefined {
+/** Finds a slow call that the expressions run, themselves or through functions of the project. */
+export function slowSiteIn(scene: EditScope, file: FileFacts, held: readonly Expr[]): ExprSite | undefined {
   const { fileOf, within, runBy } = createWalk(scene);
   for (const e of held) within(file, e);
   const found = [...reachedFrom(held, runBy)].find((e) => isSlowCall(scene, e) && !(e.kind === 'call' && isInTask(fileOf(e), e)));
-  return found && calledName(found);
+  return found && { file: fileOf(found), e: found };
 }
 
 /** Describes what the expressions may do after one of their writes has succeeded. A rollback at that point would undo the write. */

@@ -1,7 +1,8 @@
 defmodule Netsplit.Race.Covered do
   @moduledoc """
   Records which of the calls that an edit wraps in a transaction actually ran during a race. Tests
-  do not count: the SQL sandbox shares one connection between processes and adds savepoints.
+  do not count: the SQL sandbox shares one connection between processes and adds savepoints. It
+  also records which lines of the edit's conflicts ran.
   """
 
   alias Netsplit.Race.Pause
@@ -16,7 +17,20 @@ defmodule Netsplit.Race.Covered do
     result
   end
 
-  @doc "Returns the `ids` whose probes ran on this node."
+  @doc "The probe that the CLI puts before the line of a conflict. It needs no transaction."
+  @spec reach(String.t()) :: :ok
+  def reach(id) do
+    if :ets.whereis(Pause) != :undefined and Pause.side() in [:a, :b],
+      do: Pause.put({:covered, id}, true)
+
+    :persistent_term.put({__MODULE__, id}, true)
+  end
+
+  @doc "Returns the `ids` of the conflicts that this node has reached, in a race or not."
+  @spec reached(%{ids: [String.t()]}) :: [String.t()]
+  def reached(%{ids: ids}), do: Enum.filter(ids, &:persistent_term.get({__MODULE__, &1}, false))
+
+  @doc "Returns the `ids` whose probes ran in a race on this node."
   @spec among(%{ids: [String.t()]}) :: [String.t()]
   def among(%{ids: ids}), do: Enum.filter(ids, &Pause.get({:covered, &1}))
 

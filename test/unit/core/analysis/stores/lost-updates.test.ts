@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { emptySources } from '../../../../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../../../../core/elixir/extract';
+import { isReady } from '../../../../../core/lint/conflicts';
 import { type LintFinding, lint } from '../../../../../core/lint/linter';
 import { buildProject } from '../../../../../core/project/build';
 import { rules as allRules } from '../../../../../core/rules';
@@ -113,7 +114,7 @@ test('Redis locks written with ~w are reported, but get no edit', () => {
   ] as const) {
     const [finding] = check(body, '', [kv, 'redis-lock-unsafe']).findings;
     assert.match(finding?.message ?? '', message);
-    assert.deepEqual(finding?.suggestions?.().filter((each) => each.class !== 'lab') ?? [], []);
+    assert.deepEqual(finding?.suggestions?.().filter(isReady) ?? [], []);
   }
 });
 

@@ -1,6 +1,7 @@
 /** Tests how edits change a caller and its wrapper, and when no edit is offered. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isReady } from '../../../../../core/lint/conflicts';
 import { lint } from '../../../../../core/lint/linter';
 import { prepareSuggestion } from '../../../../../core/lint/suggestion';
 import { inlinedSourceTextOf } from '../../../../../core/lint/wrappers/inlined-edits';
@@ -27,7 +28,7 @@ function edited(id: string, text: string, store?: string): string | undefined {
   const { place, findings } = check(id, text, store);
   const finding = findings[0] ?? assert.fail(`Nothing is reported in:\n${text}`);
   assert.equal(finding.fix, undefined);
-  const suggestions = () => finding.suggestions?.().filter((each) => each.class !== 'lab') ?? [];
+  const suggestions = () => finding.suggestions?.().filter(isReady) ?? [];
   const { [path]: after, ...others } = resultsOfSuggestions({ ...finding, suggestions }, place, text)[0]?.files ?? {};
   assert.deepEqual(others, {});
   return after;

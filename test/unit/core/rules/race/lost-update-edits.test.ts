@@ -1,6 +1,7 @@
 /** Which lost updates get an edit without a run, in code as Phoenix generates it. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isReady } from '../../../../../core/lint/conflicts';
 import { correctedExampleOf } from '../../../../../core/lint/explain';
 import { lint } from '../../../../../core/lint/linter';
 import { lostUpdateRemedies } from '../../../../support/lost-update-page';
@@ -47,7 +48,7 @@ function editsOf(functions: string, context: Partial<typeof generated> = {}): re
   const file = setting.options.context.project?.sources.at(setting.path)?.facts() ?? assert.fail();
   const [finding, other] = lint(file, setting.options).findings.filter(({ rule }) => rule.id === 'repo-read-modify-write');
   assert.ok(finding && !other, `one finding in\n${functions}`);
-  const offered = (finding.suggestions?.() ?? []).filter((each) => each.class !== 'lab');
+  const offered = (finding.suggestions?.() ?? []).filter(isReady);
   return offered.map((suggestion) => {
     const outcome = outcomeOfSuggestion(suggestion, setting);
     return 'files' in outcome ? (outcome.files[setting.path] ?? '') : assert.fail(refusalText(outcome));
@@ -66,9 +67,13 @@ test('a generated getter is replaced by a locked read, and the update function i
   assert.match(edited, /Repo\.get!\(lock\((?:Shop\.)?Member, "FOR NO KEY UPDATE"\), id\)\s+Members\.update_member\(member,/);
 });
 
-test('a getter with logic of its own is not copied out of its context', () => {
+test('a getter with logic of its own is still called, and its row is reloaded', () => {
   for (const body of ['Repo.get_by!(Member, id: id, active: true)', 'Repo.get!(visible(Member), id)', 'Shop.Replica.Repo.get!(Member, id)'])
-    assert.deepEqual(editsOf(fromGetter(add), { get: `def get_member!(id), do: ${body}` }), [], body);
+    assert.match(
+      editsOf(fromGetter(add), { get: `def get_member!(id), do: ${body}` })[0] ?? '',
+      /Members\.get_member!\(id\).*member = lock_row!/s,
+      body,
+    );
 });
 
 test('an update function that broadcasts gets no lock around it', () => {

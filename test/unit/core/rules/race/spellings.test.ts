@@ -405,7 +405,7 @@ test('the suggested lock id includes the whole key, and no lock is suggested for
 });
 
 test('the lock around a cast waits until the server has handled it', () => {
-  const lock = suggestionsFor('Kv.set(key, Kv.get(key) + amount)', server).find((each) => each.class === 'lab');
+  const lock = suggestionsFor('Kv.set(key, Kv.get(key) + amount)', server).find((each) => each.title.includes('lock'));
   assert.match(lock?.edits[0]?.newText ?? '', /_ = Kv\.get\(key\)/);
 });
 

@@ -2,17 +2,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../../core/elixir/extract';
+import { isReady } from '../../../../../core/lint/conflicts';
 import { lint } from '../../../../../core/lint/linter';
 import { suggestionContextOf } from '../../../../support/suggestions';
 
 const extract = await createExtractor();
 
-/** The new code of the fixes for the first finding. */
+/** The new code of the first finding's edits that have no conflict. */
 function fixesOf(text: string, project: Record<string, string> = {}): string {
   const { path, options } = suggestionContextOf({ project }, text);
   const finding = lint(extract(path, text), options).findings.find(({ rule }) => rule.id.endsWith('read-modify-write'));
   assert.ok(finding, text);
-  const fixes = finding.fix ? [finding.fix] : (finding.suggestions?.() ?? []).filter((each) => each.class === 'fix');
+  const fixes = finding.fix ? [finding.fix] : (finding.suggestions?.() ?? []).filter((each) => each.class === 'fix' && isReady(each));
   return fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText)).join('\n');
 }
 
@@ -65,7 +66,7 @@ test('a field that the caller changed in memory is not reloaded', () => {
   assert.match(fixesOf(passes('Pass.changeset'), project), /lock_row!\(pass, \[:balance\]\)/);
 });
 
-test('the fix of a row update keeps the schema prefix, and is withheld if the Repo has `prepare_query`', () => {
+test('the fix of a row update keeps the schema prefix, and has a conflict if the Repo has `prepare_query`', () => {
   for (const change of ['Pass.changeset', 'Ecto.Changeset.change']) {
     const fixes = (code: string) =>
       fixesOf(passes(change), { 'lib/pass.ex': schema, 'lib/repo.ex': `defmodule Repo do\nuse Ecto.Repo\n${code}\nend` });

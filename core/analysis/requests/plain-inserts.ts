@@ -4,9 +4,11 @@ import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, keywordValue, labelOf } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { changesetSteps, isMulti } from '../../libraries/ecto';
+import { jobSchema } from '../../libraries/oban';
 import { isOneOf } from '../../text/one-of';
 import type { Frame } from '../calls/callees';
 import { bodiesCalledBy } from '../calls/callees';
+import type { ExprInFile } from '../calls/references';
 import { isRepoCall } from '../stores/store-calls';
 import type { Code } from '../summaries/project-code';
 import { parameterBehind } from '../values/bindings';
@@ -28,6 +30,10 @@ export function schemasOfPlainInsert(code: Code, file: FileFacts, insert: Call):
   if (insert.name === 'insert_all') return cannotUpsert(file, third) ? [row?.kind === 'alias' ? row.name : undefined] : undefined;
   return cannotUpsert(file, second) ? schemasOfNewRows(code, file, row) : undefined;
 }
+
+/** The schemas of the rows or jobs that an effect of the kind `inserts` adds. */
+export const schemasInsertedAt = (code: Code, [e, file]: ExprInFile): Schemas =>
+  e.kind === 'call' && (isRepoCall(e) || isMulti(e)) ? (schemasOfPlainInsert(code, file, e) ?? [undefined]) : [jobSchema];
 
 function cannotUpsert(file: FileFacts, given: Expr | undefined): boolean {
   if (!given) return true;

@@ -3,8 +3,8 @@
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Capture, calledName, descendants, type Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
-import { builderModules, changesetSteps, repoModule } from '../../libraries/ecto';
-import { responseModules } from '../../libraries/phoenix';
+import { isMulti, multiReads, repoModule } from '../../libraries/ecto';
+import { statefulFunctions, statelessFunctions, statelessImports, statelessModules } from '../../libraries/stateless';
 import { libraryEntryOf } from '../calls/call-graph';
 import { bodiesCalledBy } from '../calls/callees';
 import type { ExprInFile } from '../calls/references';
@@ -17,6 +17,8 @@ import { schemasOfPlainInsert } from './plain-inserts';
 export interface CallEffect {
   readonly kind: 'reads' | 'inserts' | 'changes' | 'broadcasts' | 'unknown';
   readonly at: ExprInFile;
+  /** The expression that the run starts from, and that leads to `at`. */
+  readonly via: ExprInFile;
 }
 
 export interface Run {
@@ -30,20 +32,23 @@ export const maxFunctions = 200;
 
 export function runOf(code: Code, start: readonly ExprInFile[], isSkipped: (at: ExprInFile) => boolean): Run {
   const effects: CallEffect[] = [];
-  const [exprs, entered] = [[...start], new Set<Expr>()];
+  const [exprs, origins, entered] = [[...start], [...start], new Set<Expr>()];
   for (const [index, at] of exprs.entries()) {
     countSteps();
-    const [e, file] = at;
+    const [[e, file], via] = [at, origins[index] as ExprInFile];
     if (!isInvocation(e) || isSkipped(at)) continue;
     // A function that a helper is given has been seen where it is written.
-    if (e.kind === 'apply' && (index < start.length || !parameterBehind(file, e.fun))) effects.push({ kind: 'unknown', at });
+    if (e.kind === 'apply' && (index < start.length || !parameterBehind(file, e.fun))) effects.push({ kind: 'unknown', at, via });
     if (e.kind !== 'call' && e.kind !== 'capture') continue;
     const bodies = bodiesCalledBy(code, file, e);
     const kind = bodies.length === 0 ? kindOf(code, file, e) : undefined;
-    if (kind) effects.push({ kind, at });
+    if (kind) effects.push({ kind, at, via });
     for (const [body, home] of bodies.filter(([each]) => !entered.has(each))) {
-      if (entered.add(body).size > maxFunctions) return { effects: [{ kind: 'unknown', at }], exprs };
-      for (const part of descendants(body)) exprs.push([part, home]);
+      if (entered.add(body).size > maxFunctions) return { effects: [...effects, { kind: 'unknown', at, via }], exprs };
+      for (const part of descendants(body)) {
+        exprs.push([part, home]);
+        origins.push(via);
+      }
     }
   }
   return { effects, exprs };
@@ -51,28 +56,14 @@ export function runOf(code: Code, start: readonly ExprInFile[], isSkipped: (at: 
 
 export const isInvocation = ({ kind }: Expr): boolean => kind === 'call' || kind === 'capture' || kind === 'apply';
 
-/** Modules whose functions only compute, log or answer the request, except for `statefulFunctions`. */
-const statelessModules: ReadonlySet<string> = new Set([
-  ...utilityModules,
-  ...builderModules,
-  ...responseModules,
-  ...'Bitwise Calendar Function Gettext JSON Money :crypto :lists :maps :math :rand :telemetry :timer'.split(' '),
-]);
-const statefulFunctions =
-  /^(?:send|send_after|send_update\w*|spawn\w*|apply(?:_after|_interval)?|(?!get_)\w+_session|\w+_resp_cookie|\w+_async)$/;
-const statelessFunctions = /^(?:System\.\w+_time|System\.unique_integer|Process\.sleep|Application\.(?:get|fetch|compile)_env!?)$/;
-
-/** What contexts, controllers and LiveViews import from the stateless modules. */
-const statelessImports =
-  /^(?:(?:get|fetch)_(?:change|field)!?|unique_constraint|from|where|select|order_by|limit|lock|preload|join|assoc|ago|from_now|assign(?:_new)?|get_(?:req_header|session|connect_info|connect_params)|attach_hook|update|stream(?:_insert|_delete)?|(?:put|clear)_flash|put_status|put_view|json|text|html|render|redirect|send_resp|halt|push_(?:navigate|patch|event)|to_form|connected\?|d?n?gettext)$/;
-
 const redisReads = /^(?:M?GET|EXISTS|P?TTL|HM?GET|HGETALL|HEXISTS|SISMEMBER|SMEMBERS|SCARD|LLEN|LRANGE|ZSCORE|ZCARD|ZRANGE)$/;
 
 /** Undefined for a call that touches no stored state. */
 function kindOf(code: Code, file: FileFacts, e: Call | Capture): CallEffect['kind'] | undefined {
   const isOnRepo = e.kind === 'call' && isRepoCall(e);
   if (isOnRepo && /^(?:rollback|in_transaction\?)$/.test(e.name)) return undefined;
-  if (isOnRepo && /^(?:aggregate|exists\?)$/.test(e.name)) return 'reads';
+  if (isOnRepo ? /^(?:aggregate|exists\?)$/.test(e.name) : isMulti(e) && multiReads.includes(e.name)) return 'reads';
+  if (e.kind === 'call' && calledName(e) === 'Agent.get' && e.args[1]?.kind === 'fn') return 'reads';
   const library = libraryEntryOf(code, { calls: isOnRepo ? `${repoModule}.${e.name}` : calledName(e) });
   if (library?.commands) return e.kind === 'call' && redisReads.test(redisCommandOf(file, e)?.verb ?? '') ? 'reads' : 'unknown';
   switch (library?.does) {
@@ -93,7 +84,8 @@ function kindOf(code: Code, file: FileFacts, e: Call | Capture): CallEffect['kin
       return undefined;
   }
   const isStateless = e.module
-    ? (statelessModules.has(e.module) && !statefulFunctions.test(e.name)) || statelessFunctions.test(calledName(e))
-    : !e.receiver && (statelessImports.test(e.name) || changesetSteps.includes(e.name));
+    ? ((utilityModules.has(e.module) || statelessModules.includes(e.module)) && !statefulFunctions.test(e.name)) ||
+      statelessFunctions.test(calledName(e))
+    : !e.receiver && statelessImports.has(e.name);
   return isStateless ? undefined : 'unknown';
 }

@@ -1,0 +1,56 @@
+/** Words the lines because of which the cure of a lost update may let a repeated request count twice. */
+
+import { storeRepeatRisksOf } from '../../analysis/requests/only-write';
+import type { RepeatRisk } from '../../analysis/requests/repeat-risks';
+import type { Code } from '../../analysis/summaries/project-code';
+import type { FileFacts } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
+import { withConflicts } from '../conflicts';
+import type { Conflict, Suggestion } from '../rule';
+
+/** What an edit puts the read and the write into. */
+type Protection = 'the lock' | 'the atomic update';
+
+const twice = 'or a repeated request counts twice.';
+
+const messages: Readonly<Record<RepeatRisk['kind'], (name: string, protection: Protection) => string>> = {
+  limit: (name, protection) => `\`${name}\` is checked before ${protection}. Repeat this check inside, or two requests can both pass it.`,
+  'old amount': (name, protection) =>
+    `\`${name}\` is read before ${protection}, and passed on as the amount. Compute the amount inside, ${twice}`,
+  check: (name, protection) => `\`${name}\` is read before ${protection}. Move this check inside, ${twice}`,
+  'more checks': (name, protection) =>
+    `\`${name}\` is read before ${protection}, and further callers have such checks. Move each inside, ${twice}`,
+  'possible check': (name, protection) =>
+    `\`${name}\` is read before ${protection}. If this check allows the update only once, move it inside, ${twice}`,
+  write: (name, protection) => `\`${name}\` may record that the update was made. If so, check that record inside ${protection}, ${twice}`,
+  column: (name, protection) => `This also sets \`${name}\`. If that marks the update as done, check it inside ${protection}, ${twice}`,
+  'unknown call': (name, protection) =>
+    `Netsplit cannot see what \`${name}\` does. If it allows the update only once, check that inside ${protection}, ${twice}`,
+  sender: (name, protection) =>
+    `\`${name}\` runs for a message or a job. If its sender allows the update only once, check that inside ${protection}, ${twice}`,
+  'hidden caller': (name, protection) =>
+    `This may call \`${name}\`. If it allows the update only once, check that inside ${protection}, ${twice}`,
+  'many callers': (name, protection) =>
+    `\`${name}\` has too many callers to read. If one allows the update only once, check that inside ${protection}, ${twice}`,
+  'recording gate': (name, protection) =>
+    `\`${name}\` uses stored state first. If it admits a request only once, check that inside ${protection}, ${twice}`,
+  gate: (name, protection) =>
+    `\`${name}\` runs before the update. If it lets a request through only once, check that inside ${protection}, ${twice}`,
+  'unknown gate': (name, protection) =>
+    `\`${name}\` brings a plug that Netsplit cannot read. If it lets a request through only once, check that inside ${protection}, ${twice}`,
+};
+
+export const repeatConflicts = (risks: readonly RepeatRisk[], protection: Protection): readonly Conflict[] =>
+  risks.map(({ kind, name, file, range }) => ({ message: messages[kind](name, protection), path: file.path, range }));
+
+/** Adds such conflicts to the edits of a lost update in a key-value store. `own` are the calls that the edits make atomic. */
+export const withStoreRepeatConflicts = (
+  code: Code,
+  file: FileFacts,
+  write: Call,
+  own: readonly Expr[],
+  suggestions: readonly Suggestion[],
+): readonly Suggestion[] =>
+  suggestions.length === 0
+    ? []
+    : withConflicts(repeatConflicts(storeRepeatRisksOf(code, file, write, own), 'the atomic update'), suggestions);
