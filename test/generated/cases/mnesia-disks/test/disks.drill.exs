@@ -20,6 +20,22 @@ drill "writes during a copy outlive a kill of all nodes just after it" do
   end
 end
 
+drill "a row that is only in memory after a load is written to disk" do
+  steps timeout: "2m" do
+    assert on(:a, :mnesia.start(), timeout: "60s") == :ok
+    assert on(:a, :mnesia.change_table_copy_type(:schema, node(), :disc_copies)) != nil
+    on(:a, :sys.suspend(Thing.Heal))
+    assert on(:a, :mnesia.create_table(:notes, disc_copies: [node()]), timeout: "30s") == {:atomic, :ok}
+    # Mnesia stores a write that arrives during a copy like this, without a log entry.
+    on(:a, :ets.insert(:notes, {:notes, :copied, :kept}))
+    assert on(:a, Thing.Heal.persist(:notes), timeout: "30s")
+    kill(:a)
+    restart(:a)
+    assert on(:a, :mnesia.wait_for_tables([:notes], 30_000), timeout: "60s") == :ok
+    assert on(:a, :mnesia.dirty_read(:notes, :copied)) == [{:notes, :copied, :kept}]
+  end
+end
+
 drill "a write that commits during a dump of the log is on disk" do
   steps timeout: "6m" do
     assert on(:a, Thing.form(), timeout: "60s") == :ok
