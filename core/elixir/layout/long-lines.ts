@@ -60,6 +60,8 @@ function closingColumnOf(line: LongLine, parent: SyntaxNode, kid: SyntaxNode, ne
   if (!isOnLine(line, kid.start)) return nesting;
   if (parent.kind === 'tuple') return isOnLine(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
   if (operatorOf(page, parent) === 'when' && kid === parent.kids[1]) return columnOf(page, kid.start);
+  // The first key of a map update follows its `|`, and is indented like the others.
+  if (operatorOf(page, parent) === '|' && kid.kind === 'keywords' && !isOnLine(line, parent.start)) return columnOf(page, kid.start);
   const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
   // In `@options [`, the closing bracket aligns with the `@`, not with the argument.
   const hangs = kid === parent.kids.at(-1) && (kid.kind === 'list' || kid.kind === 'map') && isOnLine(line, parent.start);

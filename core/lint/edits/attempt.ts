@@ -13,7 +13,7 @@ export const noEdit = (message: string, at?: { readonly range: Range; readonly p
   ...(at?.path !== undefined && { path: at.path }),
 });
 
-export const isReason = (attempt: Attempt): attempt is NoEditReason => 'message' in attempt;
+export const isReason = <Made extends object>(attempt: Made | NoEditReason): attempt is NoEditReason => 'message' in attempt;
 
 /** Returns a finding's `suggestions` and `whyNoEdit`, which share one lazy run of `build`. */
 export function offering(build: () => Attempt): Required<Pick<Finding, 'suggestions' | 'whyNoEdit'>> {

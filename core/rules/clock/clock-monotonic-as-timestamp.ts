@@ -20,7 +20,7 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   fixable: 'unsafe',
-  whyNoEdit: 'The edit converts only a reading whose unit it knows, and whose other uses it can leave monotonic.',
+  whyNoEdit: 'The unit of this reading is not known here, so it cannot be converted to system time.',
   triggers: { calls: clockReads.monotonic },
 
   *check(file) {

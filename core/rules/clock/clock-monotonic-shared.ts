@@ -6,6 +6,7 @@ import { clockReads } from '../../analysis/values/known-functions';
 import type { FileFacts } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
 import { isOfMnesia } from '../../libraries/mnesia';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
 import { contains } from '../../text/positions';
@@ -18,8 +19,7 @@ export default {
   category: 'time',
   severity: 'warning',
   hasSuggestions: true,
-  whyNoEdit:
-    'The edit covers only a stored time that nothing else measures with, since a duration or a heartbeat must not use the wall clock.',
+  whyNoEdit: 'The edit cannot tell which clock readings belong to this time.',
   triggers: { calls: clockReads.monotonic },
 
   *check(file, { project }) {
@@ -40,7 +40,11 @@ export default {
           ...(table?.name && { cause: `table ${table.name}` }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
-          suggestions: () => (isMessage ? [] : systemTimeSuggestions(file, value, sink.call, project)),
+          ...offering(() =>
+            isMessage
+              ? noEdit('Whether the receiver reads its own clock or gets a duration is a matter of design.', sink.call)
+              : systemTimeSuggestions(file, value, sink.call, project),
+          ),
           related: [
             ...(elsewhere ? [{ message: 'The value leaves the VM here.', range: sink.call.callee }] : []),
             ...(reading && reading !== value ? [{ message: 'The clock is read here.', range: reading.range }] : []),

@@ -12,7 +12,7 @@ export default {
   category: 'time',
   severity: 'error',
   hasSuggestions: true,
-  whyNoEdit: 'The reading may also be used in its native unit, or be compared with a time that is recorded elsewhere.',
+  whyNoEdit: 'This reading is also used in native units, or is compared with a time that is recorded elsewhere.',
   triggers: {
     calls: [
       'System.system_time/0',

@@ -19,6 +19,7 @@ import {
 } from '../../elixir/facts';
 import { type Call, calledName, type Expr, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
 import { comparisonsIn, isClockReading, readingOf, type TimeOperation } from './analysis/clocks';
@@ -32,7 +33,8 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   onlyInCluster: true,
-  whyNoEdit: 'The edit covers only an integer timestamp that this module writes and compares, so here the cure is a matter of design.',
+  whyNoEdit:
+    'A hybrid clock needs the replaced copy’s time at each write, and a tie-breaker in each comparison; the edit cannot add them here.',
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
     pattern: [
@@ -59,7 +61,11 @@ export default {
         message,
         ...relatedReadingOf(file, write),
         silencedBy: earlierVersionComparison(file, scope, comparison.expr),
-        suggestions: () => (part && writes.length > 0 ? hybridClockSuggestions(file, comparison, part, writes) : []),
+        ...offering(() =>
+          part && writes.length > 0
+            ? hybridClockSuggestions(file, comparison, part, writes)
+            : noEdit('This time is taken without the copy that it replaces, and a hybrid clock needs that copy’s time.', write),
+        ),
       };
     }
     for (const call of callsTo(file, ['Enum.max_by', 'Enum.min_by', 'Enum.sort_by'])) {

@@ -1,9 +1,10 @@
 import { clockReads } from '../../analysis/values/known-functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { timeDifferencePatterns } from './analysis/clocks';
 import { clockAdviceFor, localChecksIn, recordingLocations } from './analysis/local-checks';
 import { recordedTimeKey } from './analysis/time-checks';
-import { monotonicSuggestions } from './edits/monotonic';
+import { monotonicSuggestions, whyNotMonotonic } from './edits/monotonic';
 
 export default {
   id: 'clock-wall-elapsed-state',
@@ -12,7 +13,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   reportsAtOrigin: true,
-  whyNoEdit: 'The edit must change every writer and reader of this time, and other code may need it as a date.',
+  whyNoEdit: 'The edit must find and rewrite every place that records or reads this time, and here it cannot.',
   triggers: { calls: clockReads.wall, pattern: timeDifferencePatterns },
 
   *check(file, { project }) {
@@ -28,7 +29,7 @@ export default {
         ...(check.mayBeDate && { strict: true }),
         about: recordedTimeKey(file, check),
         related: recordingLocations(check),
-        suggestions: () => (isEscaping ? [] : monotonicSuggestions(file, check, project)),
+        ...offering(() => (isEscaping ? (whyNotMonotonic(file, check, project) ?? []) : monotonicSuggestions(file, check, project))),
       };
     }
   },

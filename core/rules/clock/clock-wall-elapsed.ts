@@ -6,6 +6,7 @@ import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import {
   comparisonsIn,
@@ -33,7 +34,7 @@ export default {
   hasSuggestions: true,
   fixable: 'unsafe',
   reportsAtOrigin: true,
-  whyNoEdit: 'The edit must change both readings, and they may have other uses that need the wall clock.',
+  whyNoEdit: 'The edit must rewrite both readings and their difference as monotonic time, and here it cannot.',
   triggers: {
     calls: clockReads.wall,
     pattern: timeDifferencePatterns.map(({ source }) => new RegExp(`${source}|${clockHelperPattern.source}`)),
@@ -56,7 +57,7 @@ export default {
           severity: 'warning',
         }),
         ...(isEarlier && { related: [{ message: 'The first reading is taken here.', range: started.range }] }),
-        ...(fix ? { fix } : { suggestions: () => elapsedSuggestions(file, difference, context.project) }),
+        ...(fix ? { fix } : offering(() => elapsedSuggestions(file, difference, context.project))),
       };
     }
     yield* clockHelperFindings(file, context);

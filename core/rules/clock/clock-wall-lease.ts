@@ -6,6 +6,7 @@ import { hasWord } from '../../analysis/values/name-words';
 import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -18,7 +19,7 @@ import { skewMarginIn } from './analysis/skew-margin';
 import { recordedTimeKey, type TimeCheck, timeChecksIn } from './analysis/time-checks';
 import { hasReadingIn, isDuration, isOwnWallReading, readingsIn, traceAll } from './analysis/time-flow';
 import { findCrossNodeUse, holderNodeOf, staysInLocalServer } from './analysis/travels';
-import { monotonicSuggestions } from './edits/monotonic';
+import { leaseSuggestions } from './edits/monotonic';
 
 export default {
   id: 'clock-wall-lease',
@@ -27,7 +28,7 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
-  whyNoEdit: 'A monotonic time means nothing on another node or after a restart, and this time is not known to stay in one VM.',
+  whyNoEdit: 'The edit must find and rewrite every place that sets or checks this deadline, and here it cannot.',
   triggers: {
     calls: clockReads.wall,
     pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|er|ship)?(?![a-z])/,
@@ -56,9 +57,9 @@ export default {
 
       const isOwn = isLocal && !isSetByCallers(file, check, project);
       const travel = isLocal ? (holderNodeOf(file, check) ?? findCrossNodeUse(file, expr, check.trace, project)) : undefined;
-      const monotonic = () => (isLocal && !travel ? monotonicSuggestions(file, check, project) : []);
+      const edits = offering(() => leaseSuggestions(file, check, project, isLocal && !travel));
       if (isOwn && !travel && !isOfUnknownOrigin(file, check)) {
-        yield { range: expr.range, about, strict, message: localLeaseMessage, suggestions: monotonic };
+        yield { range: expr.range, about, strict, message: localLeaseMessage, ...edits };
         continue;
       }
 
@@ -73,7 +74,7 @@ export default {
         silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
         message: isLocal ? possiblySharedMessage : sharedLeaseMessage,
         ...(travel && { related: [travel] }),
-        suggestions: monotonic,
+        ...edits,
       };
     }
   },

@@ -1,4 +1,5 @@
 import { clockReads } from '../../analysis/values/known-functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { hasExternalExpiryName } from './analysis/lease-words';
 import { clockAdviceFor, localChecksIn, recordingLocations } from './analysis/local-checks';
@@ -13,7 +14,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   reportsAtOrigin: true,
-  whyNoEdit: 'The edit must change every writer and reader of this deadline, and other code may need it as a date.',
+  whyNoEdit: 'The edit must find and rewrite every place that sets or checks this deadline, and here it cannot.',
   triggers: {
     calls: clockReads.wall,
     pattern:
@@ -33,7 +34,7 @@ export default {
         ...((check.mayBeDate || hasExternalExpiryName(file, check.time) || purposeOf(file, check.expr) === 'shown') && { strict: true }),
         about: recordedTimeKey(file, check),
         related: recordingLocations(check),
-        suggestions: () => monotonicSuggestions(file, check, project),
+        ...offering(() => monotonicSuggestions(file, check, project)),
       };
     }
   },

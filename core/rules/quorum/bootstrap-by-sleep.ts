@@ -10,7 +10,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
-  whyNoEdit: 'The cure is a matter of design: you must choose which nodes found the cluster, and what the others do while they wait.',
+  whyNoEdit: 'Which nodes found the cluster, and what the others do meanwhile, is a matter of design.',
   triggers: { calls: nodeListFunctions },
 
   *check(file, { project }) {

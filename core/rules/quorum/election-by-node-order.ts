@@ -20,6 +20,7 @@ import {
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { noteCap } from '../../incremental/caps';
 import { nodeListFunctions } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { isOneOf } from '../../text/one-of';
 import { contains, type Range } from '../../text/positions';
@@ -31,7 +32,7 @@ import { gatesOnlyLogging, gatesWork, picksByName, storedPicksIn } from './analy
 import { memberRemovalNames } from './analysis/shrinking-members';
 import { stateVariableNamesOf, type Write, writesIn } from './analysis/state-writes';
 import { takeoverPathsIn } from './analysis/takeovers';
-import { firstNodeSuggestions, pipedComparisonSuggestions } from './edits/node-order';
+import { firstNodeSuggestions, leaderNameSuggestions, pickedValueSuggestions } from './edits/node-order';
 
 /** The maximum number of comparisons judged per function, since each one is followed to all of the function's callers. */
 const maxComparisonsPerFunction = 25;
@@ -43,8 +44,8 @@ export default {
   designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
+  whyNoEdit: 'The edit needs a plain function, or a `GenServer` that runs once on every node and whose role a timer can clear.',
   reportsAtOrigin: true,
-  whyNoEdit: 'The edit covers only a test of whether this node is the first, since without a majority there is no leader to name.',
   triggers: {
     calls: [...nodeListFunctions, 'Node.ping'],
     // Trigger on names too, because the node list may come from another module.
@@ -85,8 +86,15 @@ export default {
         message,
         ...((!leads || picksNodeupHandler(file, e)) && { severity: 'info' }),
         ...relatedNodeListOf(pick, range),
-        // No suggestion for a pick that handles a joining node: a cluster that is still forming has no majority.
-        suggestions: () => (picksNodeupHandler(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
+        ...offering(() => {
+          if (picksNodeupHandler(file, e))
+            return noEdit('This picks who handles a joining node, and a cluster that is still forming has no majority.', e);
+          // A check in this comparison would leave the stored name, and its other comparisons, without one.
+          const isStored = storedPicksIn(scope).some(
+            (each) => each.pick.at === pick.at && each.test !== e && each.test.kind === 'binary' && !comparedPick(scope, each.test),
+          );
+          return isStored ? leaderNameSuggestions(file, pick, project) : firstNodeSuggestions(file, e, pick, project);
+        }),
       };
     }
     const named = [...namedValuesIn(file, isLeaderName), ...positionalLeaderWrites(file)];
@@ -105,7 +113,7 @@ export default {
         // Only `info` if nothing but the value's name suggests that it is a leader.
         ...(test ? { related: [{ message: 'Each node checks here whether it was picked.', range: test.range }] } : { severity: 'info' }),
         silencedBy: guardOfValue(scope, value) ?? loopbackClusterOf(project),
-        suggestions: () => pipedComparisonSuggestions(file, value, pick, project),
+        ...offering(() => pickedValueSuggestions(file, value, pick, project)),
       };
     }
   },

@@ -2,6 +2,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { bodiesOf, calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, firstFound, moduleOf, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { offering } from '../../lint/edits/attempt';
 import type { Rule } from '../../lint/rule';
 import { claimedField, leadershipClaimsIn } from './analysis/claims';
 import { visibleCandidatesIn } from './analysis/election';
@@ -21,7 +22,7 @@ export default {
   severity: 'warning',
   hasSuggestions: true,
   whyNoEdit:
-    'A majority alone does not make this election safe: the edit must also elect one node and stop its work, and cannot for this code.',
+    'The edit needs a plain function, or a `GenServer` that runs once on every node and whose takeover only stores a role that a timer can clear.',
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
     // Narrow down `parts`, which alone would match the very common `primary_key` and `select`.
@@ -42,7 +43,7 @@ export default {
         message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only while a majority of all nodes replies, or use consensus.'}`,
         // Two replicas with a custom resolver have chosen to stay available and to reconcile afterwards.
         ...(isPair && registration.args.length > 2 && { severity: 'info' }),
-        suggestions: () => nameRaceSuggestions(file, race, project),
+        ...offering(() => nameRaceSuggestions(file, race, project)),
       };
     }
     for (const { registration, claim } of uncheckedRegistrationsIn(file)) {
@@ -53,6 +54,7 @@ export default {
         message:
           'Leader election ignores its result: of two nodes that register at once, the loser leads too. Lead only if the registration succeeds.',
         related: [{ message: 'This runs whether or not the name was taken.', range: claim.range }],
+        whyNoEdit: () => ({ message: 'What the loser of the registration does instead is a matter of design.' }),
       };
     }
     const besidesName: GuardScope = { ...scope, except: ['name registration'] };
@@ -67,7 +69,7 @@ export default {
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
         related: [{ message: `This node makes itself the leader.${isByName ? ` ${whenEdited}` : ''}`, range: site.range }],
-        suggestions: () => takeoverSuggestions(file, takeover, project),
+        ...offering(() => takeoverSuggestions(file, takeover, project)),
       };
     }
     if (takeovers.length > 0) return;
@@ -78,6 +80,9 @@ export default {
         silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)) ?? loopbackClusterOf(project),
         message:
           'Election among the visible nodes: each side of a partition elects its own leader. Require replies from a majority of all nodes, or use consensus.',
+        whyNoEdit: () => ({
+          message: 'The module runs its own election protocol, and where that must count a majority is a matter of design.',
+        }),
       };
     }
   },

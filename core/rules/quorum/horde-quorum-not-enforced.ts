@@ -11,7 +11,7 @@ export default {
   summary: 'This version of Horde does not stop the children of a node that has lost its quorum.',
   category: 'partition-tolerance',
   severity: 'warning',
-  whyNoEdit: 'The bug is in Horde and no option avoids it, so the work itself needs a lease, a database lock or `:ra`.',
+  whyNoEdit: 'No option of Horde avoids this, and whether a lease, a lock or consensus guards the work is a matter of design.',
   triggers: { words: ['UniformQuorumDistribution'] },
 
   *check(file, context) {

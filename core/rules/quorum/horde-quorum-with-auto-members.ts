@@ -13,7 +13,7 @@ export default {
   summary: "Horde's quorum is computed from the visible nodes, so each side of a partition has one.",
   category: 'partition-tolerance',
   severity: 'warning',
-  whyNoEdit: 'Static members need stable node names and the same list on every node, which the deployment decides.',
+  whyNoEdit: 'Static members need stable node names and one list on every node, which the deployment decides.',
   triggers: { words: ['UniformQuorumDistribution', 'set_members', 'members'], pattern: /\bHorde\b/ },
 
   *check(file, { project }) {

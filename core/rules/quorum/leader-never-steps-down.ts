@@ -2,6 +2,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { utilityModules } from '../../analysis/summaries/summary';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { type FileFacts, firstFound } from '../../elixir/facts';
+import { offering } from '../../lint/edits/attempt';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { guardOfClaim, guardOfRole } from './analysis/guarded-elections';
 import { type GuardScope, guardAmong, guardFlow, runsSelector } from './analysis/guards';
@@ -16,7 +17,7 @@ export default {
   designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
-  whyNoEdit: 'The edit needs a process that keeps its role in its state, and a known way to stop the work that the leader started.',
+  whyNoEdit: 'The edit needs a `GenServer` that runs once on every node, and whose takeover only stores a role that a timer can clear.',
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'standby', 'failover'],
     pattern: /quor(?:um|ate)|majority|Node\.(?:list|ping)|:erlang\.nodes|multi_?call|rpc\.call/,
@@ -52,7 +53,7 @@ export default {
                 },
               ]),
         ],
-        suggestions: () => stepDownSuggestions(file, gates, project),
+        ...offering(() => stepDownSuggestions(file, gates, project)),
       };
     }
   },

@@ -17,7 +17,7 @@ export default {
   summary: 'The cluster has an even number of voting members.',
   category: 'availability',
   severity: 'info',
-  whyNoEdit: "The cure is a change of operations: a member must be added or retired, through the cluster's own protocol.",
+  whyNoEdit: 'The cure is to add or retire a machine, which no edit of a list does for a running cluster.',
   triggers: {
     calls: clusterStarts,
     words: ['majority', 'UniformQuorumDistribution', 'StaticQuorumRing'],

@@ -25,7 +25,7 @@ export default {
   onlyInCluster: true,
   fixable: 'unsafe',
   hasSuggestions: true,
-  whyNoEdit: 'This count has other uses, which may need the number of the other nodes.',
+  whyNoEdit: 'This number has other uses, which may rely on it leaving out this node.',
   triggers: { calls: functionsWithEffect('lists nodes') },
 
   *check(file, { project }) {

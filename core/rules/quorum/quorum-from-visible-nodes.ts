@@ -8,6 +8,7 @@ import { isSameCode } from '../../analysis/values/same-code';
 import { addToGroup, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Expr, If } from '../../elixir/ir';
 import { nodeListFunctions } from '../../libraries/functions';
+import { noEdit, offering } from '../../lint/edits/attempt';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { contains, type Range } from '../../text/positions';
@@ -21,7 +22,7 @@ export default {
   severity: 'error',
   onlyInCluster: true,
   hasSuggestions: true,
-  whyNoEdit: 'The code does not show which fixed set of nodes should be counted here.',
+  whyNoEdit: 'The edit needs a fixed list or number of nodes that is in scope where the quorum is computed.',
   triggers: {
     calls: [
       ...nodeListFunctions,
@@ -78,6 +79,8 @@ function hasIdenticalBranches(file: FileFacts, { bound }: HalfThreshold): boolea
   return deciding.length > 0 && deciding.every(({ consequent: yes, alternative: no }) => yes && no && isSameCode(yes, no));
 }
 
+const unclearComparison = 'No comparison shows what this quorum counts, so a larger one may never be reached.';
+
 function findingFor(file: FileFacts, half: HalfThreshold, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
   const source = shrinkageOf(file, total, project?.code);
@@ -90,7 +93,10 @@ function findingFor(file: FileFacts, half: HalfThreshold, project: ProjectFacts 
     range,
     ...(isUnclear && { severity: 'warning' }),
     ...((isPicked || hasIdenticalBranches(file, half)) && { severity: 'info' }),
-    suggestions: () => (isPicked || isUnclear ? [] : configuredTotalSuggestions(file, total, project)),
+    ...offering(() => {
+      if (isPicked) return noEdit('This counts only some of the nodes, so the size of the cluster is the wrong total.', total);
+      return isUnclear ? { message: unclearComparison } : configuredTotalSuggestions(file, total, project);
+    }),
     message:
       'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
     ...(!(source.expr && contains(range, listed)) && {
@@ -116,7 +122,7 @@ function findingForReplies(
     message:
       'Quorum computed from the replies: unreachable nodes are left out, so both sides of a partition can have a majority. Compute it from all members.',
     related: [{ message: 'This keeps only the nodes that replied.', range: at.range, ...(at.path !== file.path && { path: at.path }) }],
-    suggestions: () => (expr && !isUnclear ? askedTotalSuggestions(file, total, expr, project) : []),
+    ...offering(() => (isUnclear ? { message: unclearComparison } : expr ? askedTotalSuggestions(file, total, expr, project) : [])),
   };
 }
 

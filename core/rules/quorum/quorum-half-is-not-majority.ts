@@ -28,6 +28,7 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { offering } from '../../lint/edits/attempt';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { isEnough, isMajorityMinusOne, type JudgedUse, judgeCount, judgeUses, whyHalfIsEnough } from './analysis/half-verdicts';
 import { isUseAt } from './analysis/number-uses';
@@ -40,7 +41,7 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
-  whyNoEdit: 'The edit needs to see every use of this number, and each must be a comparison of the same kind.',
+  whyNoEdit: 'The half is computed elsewhere, or has other uses that a majority could break.',
   triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file, context) {
@@ -84,7 +85,7 @@ function findingAtComparison(file: FileFacts, comparison: QuorumComparison, cont
     ...(differing.length > 0 && { severity: 'warning', message: differingUsesMessage }),
     ...(related.length > 0 && { related }),
     ...(!fix
-      ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
+      ? offering(() => majoritySuggestions(file, comparison, context.project))
       : mayDependOnTie(file, comparison, context)
         ? { suggestions: () => [{ ...fix, class: 'fix' as const, caveat: 'Check the code that handles a tie.' }] }
         : { fix }),
@@ -104,7 +105,7 @@ function findingAtFormula(file: FileFacts, quorum: NamedQuorum, uses: readonly J
   }
   if (uses.every(acceptsHalf)) {
     const message = quorumTooSmallMessage(describeForMessage(file, quorum.total, 'members'));
-    return { ...finding, message, suggestions: () => majoritySuggestions(file, quorum, project) };
+    return { ...finding, message, ...offering(() => majoritySuggestions(file, quorum, project)) };
   }
   const message = uses.some(({ verdict }) => verdict === 'unclear') ? unclearUseMessage : differingUsesMessage;
   return { ...finding, severity: 'warning', message, suggestions: () => strictComparisonSuggestions(file, quorum.value, uses) };

@@ -8,7 +8,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   strict: true,
-  whyNoEdit: 'More than a majority may be required on purpose, so the size of the quorum is your decision.',
+  whyNoEdit: 'Whether more than a majority is needed on purpose is a matter of design.',
   triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file) {

@@ -1,10 +1,11 @@
 version 5
 
-alias Proofs.{Captain, Follower, Guarded, Named, Nightly, Primary, Promoter}
+alias Proofs.{Captain, Chair, Follower, Guarded, Named, Nightly, Primary, Promoter}
 alias Proofs.{Scheduler, Standby, Sweeper, Watchdog}
 
 defp elections do
-  [Captain, Follower, Named, Nightly, Primary, Promoter, Scheduler, Standby, Sweeper, Watchdog]
+  [Captain, Chair, Follower, Named, Nightly, Primary, Promoter] ++
+    [Scheduler, Standby, Sweeper, Watchdog]
 end
 
 defp leaders(election, among), do: Enum.filter(among, &on(&1, election.leader?()))

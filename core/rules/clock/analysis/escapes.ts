@@ -30,7 +30,7 @@ import { hasReadingIn, isStandardLibraryCall, readingsIn, type TimeTrace } from 
 const nonStoringModules =
   /^(?:Logger|IO|:logger|:io|:telemetry|(?:Naive)?DateTime|Date|Time|Calendar|:calendar|Integer|Float|String|:lists|:maps)$/;
 
-function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
+export function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'apply') return e.args;
   if (e.kind !== 'call' || storageWritesOf(file, e).length > 0) return [];
   if (isStandardLibraryCall(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
@@ -46,10 +46,10 @@ export const escapingReadings = onceFor((file: FileFacts): ReadonlySet<Call> => 
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
 });
 
+export const isNamedLikeWrite = (e: Expr): boolean => e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined;
+
 const sentOrStoredReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
-  const written = collect(file.exprs, (e) =>
-    e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? escapingArgumentsOf(file, e) : [],
-  );
+  const written = collect(file.exprs, (e) => (isNamedLikeWrite(e) ? escapingArgumentsOf(file, e) : []));
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
 });
 
@@ -79,7 +79,7 @@ export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file
  * Returns the public clauses through which a module may expose stored values. Empty for a stateless module: its callers are assumed to hold
  * its records and pass them back, as in `Lease.valid?(Lease.grant())`.
  */
-const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
+export const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
   const stores =
     isProcess(module) ||
     module.functions.some(({ callback }) => callback) ||

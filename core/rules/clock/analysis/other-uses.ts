@@ -25,7 +25,7 @@ import { type Call, children, type Expr, isAtom, tagOf } from '../../../elixir/i
 import { withBlankProse, withBlanks } from '../../../elixir/tokens';
 import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { escapingReadings, readingsExposedByGetters } from './escapes';
+import { escapingArgumentsOf, escapingReadings, readingsExposedByGetters } from './escapes';
 import { insertedValuesAt, untracedColumnsOf } from './match-specs';
 import { timeChecksIn, timeOperationsIn } from './time-checks';
 import {
@@ -49,9 +49,12 @@ export function hasUntracedUse(
   traces: readonly TimeTrace[],
   project: ProjectFacts | undefined,
 ): boolean {
-  if (traces.some(({ isStored }) => isStored) && checksUntracedTime(file, module)) return true;
-  return traces.some((trace) => hasUntracedWriter(file, module, trace) || isUsedElsewhere(file, module, trace, project));
+  return hasUntracedUseInModule(file, module, traces) || traces.some((trace) => isUsedElsewhere(file, module, trace, project));
 }
+
+export const hasUntracedUseInModule = (file: FileFacts, module: ModuleDef, traces: readonly TimeTrace[]): boolean =>
+  (traces.some(({ isStored }) => isStored) && checksUntracedTime(file, module)) ||
+  traces.some((trace) => hasUntracedWriter(file, module, trace));
 
 /**
  * Whether the module checks the wall clock against a stored value that has no field name and is not traced to one of its own readings. That
@@ -85,7 +88,7 @@ const setsField = (call: Call): boolean => hasAnyEffect(call, 'sets field') || (
  * Whether the time may be used outside the module: other modules pass it in or mention the field or store that holds it, or a template may
  * render it.
  */
-function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: TimeTrace, project: ProjectFacts | undefined): boolean {
+export function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: TimeTrace, project: ProjectFacts | undefined): boolean {
   const fields = [...trace.fields.keys()];
   const isInTemplate = (field: string) =>
     !findFunction(module, 'render', 1) || new RegExp(String.raw`[@.]${field}\b`).test(templatesIn(file));
@@ -121,12 +124,7 @@ const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e)
 
 /** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
 export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
-  const operations = new Set(timeOperationsIn(file).map(({ expr }) => expr));
-  const patterns = patternIds(file);
-  const uses = exprsIn(file, module).flatMap((e) => {
-    if (patterns.has(e.id)) return matchedAsDate(file, e);
-    return operations.has(e) ? [] : valuesExposedBy(file, e);
-  });
+  const uses = exposingUsesIn(module, file).flatMap(({ parts }) => parts);
   const returned = publicResultsOf(module).flatMap((e): readonly ValuePart[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
   return new Set([
     ...traceAll(file, [...uses, ...returned]).readings,
@@ -134,6 +132,23 @@ export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): Rea
     ...readingsExposedByGetters(file, module),
   ]);
 });
+
+const exposingUsesIn = onceFor(
+  (module: ModuleDef, file: FileFacts): readonly { readonly at: Expr; readonly parts: readonly ValuePart[] }[] => {
+    const operations = new Set(timeOperationsIn(file).map(({ expr }) => expr));
+    const patterns = patternIds(file);
+    return exprsIn(file, module)
+      .map((at) => ({ at, parts: patterns.has(at.id) ? matchedAsDate(file, at) : operations.has(at) ? [] : valuesExposedBy(file, at) }))
+      .filter(({ parts }) => parts.length > 0);
+  },
+);
+
+/** Finds where the module itself shows the time, or computes with it as a date. A reply or a call of another module only passes it on. */
+export const dateUseOf = (file: FileFacts, module: ModuleDef, trace: TimeTrace): Expr | undefined =>
+  exposingUsesIn(module, file).find(
+    ({ at, parts }) =>
+      tagOf(at) !== 'reply' && escapingArgumentsOf(file, at).length === 0 && hasReadingIn(trace, traceAll(file, parts).readings),
+  )?.at;
 
 function valuesExposedBy(file: FileFacts, e: Expr): readonly ValuePart[] {
   const all = (exprs: readonly (Expr | undefined)[], depth = everythingButFields) => withPath(exprs, [depth]);

@@ -36,15 +36,26 @@ import { hasReadingIn, publicResultsOf, readingsIn, type TimeTrace } from './tim
 /** Returns a location that shows the time may leave the VM, if there is one. */
 export function findCrossNodeUse(file: FileFacts, at: Expr, trace: TimeTrace, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const module = moduleOf(file, at);
-  if (!module) return undefined;
-  const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
-  const makers = module.functions.filter(
+  const field = module && publicFieldIn(file, module, trace);
+  return here('The time is a field of a public struct.', field) ?? findSharingOf(file, at, trace, project);
+}
+
+const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
+
+/** The public functions that return the time. */
+const makersOf = (file: FileFacts, module: ModuleDef, trace: TimeTrace): readonly FunctionDef[] =>
+  module.functions.filter(
     ({ kind, clauses }) => kind === 'def' && clauses.some((clause) => hasReadingIn(trace, readingsReturnedBy(clause, file))),
   );
+
+/** Returns where the module's table or its callers take the time out of the VM. */
+export function findSharingOf(file: FileFacts, at: Expr, trace: TimeTrace, project: ProjectFacts | undefined): RelatedPlace | undefined {
+  const module = moduleOf(file, at);
+  if (!module) return undefined;
+  const makers = makersOf(file, module, trace);
   // An Agent counts as well: the functions passed to it may use a time read on the caller's node.
   const isAsked = makers.some(({ callback }) => callback) || usesAgent(module, file);
   return (
-    here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
     here('The table is written to disk here.', callsTo(file, [':ets.tab2file', ':ets.to_dets'], module)[0]) ??
     here('Processes of any node call this one.', isAsked ? ownRegistration(file, module, project)?.at : undefined) ??
     (project && findRemoteUseByCallers(project.code, makers, functionClauseOf(file, at)?.def))
@@ -68,13 +79,9 @@ const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, 
  * Finds an expression that uses the time as a field of a public struct. A struct defined in this file counts as private if the module
  * records the time but never returns it, or if the file has an `@opaque` type.
  */
-function publicFieldIn(
-  file: FileFacts,
-  module: ModuleDef,
-  { fields, readings }: TimeTrace,
-  makers: readonly FunctionDef[],
-): Expr | undefined {
-  const isState = readings.size > 0 && makers.length === 0;
+export function publicFieldIn(file: FileFacts, module: ModuleDef, trace: TimeTrace): Expr | undefined {
+  const { fields, readings } = trace;
+  const isState = readings.size > 0 && makersOf(file, module, trace).length === 0;
   const isPrivate = (name: string) => findModule(file, name) && (isState || file.declarations.some(({ keyword }) => keyword === '@opaque'));
   return firstFound(fields, ([name, [read]]) => {
     if (module.struct?.has(name) && !isPrivate(module.name)) return read;
@@ -116,7 +123,7 @@ const sinkCallsIn = onceFor((file: FileFacts) => new Set<Expr>(sinksIn(file).map
 const outputFunctionPattern =
   /^(?:encode\w*|term_to_(?:binary|iovec)|pack|json|text|html|render|send_resp|resp|chunk|put_(?:session|resp_\w+)|push(?:_event)?|reply|broadcast\w*|sign|encrypt|publish|produce)!?$/;
 
-const isOutput = (file: FileFacts, call: Call): boolean =>
+export const isOutput = (file: FileFacts, call: Call): boolean =>
   sinkCallsIn(file).has(call) ||
   hasAnyEffect(call, 'encodes', 'asks another system', 'inserts job', 'sends mail') ||
   /^(?:File|:file|:gen_tcp|:gen_udp|:ssl)\./.test(calledName(call)) ||

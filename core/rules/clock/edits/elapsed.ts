@@ -6,6 +6,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import type { Attempt } from '../../../lint/edits/attempt';
 import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -62,8 +63,9 @@ const differenceByOperand = onceFor((file: FileFacts) => {
   return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());
 });
 
-export function elapsedSuggestions(file: FileFacts, difference: TimeOperation, project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (!readsOneClock(file, difference)) return [];
+export function elapsedSuggestions(file: FileFacts, difference: TimeOperation, project: ProjectFacts | undefined): Attempt {
+  if (!readsOneClock(file, difference))
+    return { message: 'The readings may be of two clocks, or of two nodes, so their difference may be no duration.' };
   const isLocal = !findCrossNodeUse(file, difference.expr, traceOf(file, difference.right), project);
   const suggestion = (isLocal ? switchWritersAndReaders(file, difference, project) : undefined) ?? addMonotonicReading(file, difference);
   return suggestion ? [suggestion] : [];

@@ -5,11 +5,11 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { enclosing, exprsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { canAppendParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
@@ -25,16 +25,14 @@ const writeLimit = 20;
  * Suggests making each write's timestamp later than that of the copy it replaces. `part` is the field or tuple element that holds the
  * timestamp, and `writes` are the wall-clock values written to it.
  */
-export function hybridClockSuggestions(
-  file: FileFacts,
-  comparison: TimeOperation,
-  part: PathStep,
-  writes: readonly Expr[],
-): readonly Suggestion[] {
+export function hybridClockSuggestions(file: FileFacts, comparison: TimeOperation, part: PathStep, writes: readonly Expr[]): Attempt {
   if (writes.length > writeLimit) return [];
   // Two replicas that overwrite the same copy can both compute `previous + 1`. Without a tie-breaker they would never agree.
-  const tieBreak = isComparedElsewhere(file, comparison, part) ? [] : breakTies(file, comparison, writes);
-  if (tieBreak.length === 0) return [];
+  const other = otherComparisonOf(file, comparison, part);
+  if (other) return noEdit('This also compares the timestamps, and would decide a tie differently.', other);
+  const tieBreak = breakTies(file, comparison, writes);
+  if (tieBreak.length === 0)
+    return noEdit('Hybrid timestamps can be equal, and the edit cannot add a tie-breaker to this comparison.', comparison.expr);
   const updates = writes.flatMap((write) => {
     const previous = previousTimestampOf(file, write, part);
     return previous === undefined ? [] : [hybridClockEdit(file, write, previous)];
@@ -44,7 +42,9 @@ export function hybridClockSuggestions(
   const [write] = writes;
   const own = write && functionClauseOf(file, write);
   const last = own?.clause.patterns.at(-1);
-  if (!write || !own || !last || writes.length > 1 || !canAppendParameter(file, own)) return [];
+  if (!write) return [];
+  if (!own || !last || writes.length > 1 || !canAppendParameter(file, own))
+    return noEdit('A hybrid clock needs the time of the copy that this write replaces, which is not in scope.', write);
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
   return suggestTemplate(
     { title, caveat: `Pass the time of the replaced copy to \`${own.def.name}\`.` },
@@ -126,14 +126,14 @@ function otherItemsCodeOf(file: FileFacts, time: Expr): string | undefined {
   return names.every(Boolean) ? names.join(', ') : undefined;
 }
 
-/** Whether the module has another comparison of two such timestamps, which would still decide a tie in its own way. */
-function isComparedElsewhere(file: FileFacts, { expr }: TimeOperation, part: PathStep): boolean {
+/** Finds another comparison of two such timestamps, which would still decide a tie in its own way. */
+function otherComparisonOf(file: FileFacts, { expr }: TimeOperation, part: PathStep): Expr | undefined {
   const isTimestamp = (e: Expr): boolean => {
     if (e.kind === 'field') return part.step === 'key' && e.name === part.key;
     const source = bindingOf(file, e)?.source;
     return source !== undefined && 'path' in source && JSON.stringify(source.path.at(-1)) === JSON.stringify(part);
   };
-  return exprsIn(file, moduleOf(file, expr) ?? file).some((e) => {
+  return exprsIn(file, moduleOf(file, expr) ?? file).find((e) => {
     const operands = e.kind === 'binary' ? [e.left, e.right] : e.kind === 'call' && e.name !== 'max' ? e.args : [];
     return e !== expr && operands.filter(isTimestamp).length > 1;
   });

@@ -5,19 +5,29 @@ import { bindingOf, boundTo, isOnlyUse } from '../../../analysis/values/bindings
 import { areAllCallsKnown, calledFunction, definitionOf, localCallsOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { hasSpec, typespecsOf } from '../../../elixir/declarations';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { enclosing, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, containsKind, containsLabel, type Expr } from '../../../elixir/ir';
+import { withConflicts } from '../../../lint/conflicts';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { insertAt } from '../../../lint/edits/basic';
-import type { Suggestion } from '../../../lint/rule';
+import type { Conflict, NoEditReason, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
 import { packedReadings } from '../analysis/escapes';
-import { decidesLease } from '../analysis/lease-words';
-import { exposedReadings, hasUntracedUse, storesHoldingTime } from '../analysis/other-uses';
+import { doubtsAbout, exitOf, structFieldsOf } from '../analysis/exits';
+import { dateUseOf, exposedReadings, hasUntracedUse, hasUntracedUseInModule, storesHoldingTime } from '../analysis/other-uses';
 import { connectedOperations, type TimeCheck } from '../analysis/time-checks';
-import { convertsShiftedDate, isOwnWallReading, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
+import {
+  convertsShiftedDate,
+  hasReadingIn,
+  isOwnWallReading,
+  shiftedTime,
+  type TimeTrace,
+  traceOf,
+  wallReadingIn,
+} from '../analysis/time-flow';
 import { findCrossNodeUse, publicResultReadings } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 import { typespecEdits } from './typespecs';
@@ -25,33 +35,90 @@ import { typespecEdits } from './typespecs';
 /** A compile-time constant that is smaller than any monotonic time. */
 const longAgo = '-Integer.pow(2, 63)';
 
-/**
- * Suggests switching writers and readers if the module owns the time. Failing that, a lease gets a template that adds a monotonic field.
- * Empty if the time may leave the VM.
- */
-export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (findCrossNodeUse(file, check.expr, check.trace, project)) return [];
-  const suggestion =
-    switchWritersAndReaders(file, check, project) ?? (decidesLease(file, check) ? suggestMonotonicField(file, check, project) : undefined);
-  return suggestion ? [suggestion] : [];
+/** Suggests switching the writers and readers of a time that the module owns, or says what shares it. */
+export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Attempt {
+  const suggestion = findCrossNodeUse(file, check.expr, check.trace, project) ? undefined : switchWritersAndReaders(file, check, project);
+  return suggestion ? [suggestion] : (whyNotMonotonic(file, check, project) ?? []);
 }
 
+export function whyNotMonotonic(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): NoEditReason | undefined {
+  const reason = exitOf(file, check, project) ?? whyDateIsNeeded(file, check);
+  const [doubt] = reason ? [] : doubtsAbout(file, check, project);
+  return doubt ? noEdit(`${doubt.fact}, and the edit cannot tell whether it must stay a date.`, doubt) : reason;
+}
+
+function whyDateIsNeeded(file: FileFacts, { expr, trace }: TimeCheck): NoEditReason | undefined {
+  const module = moduleOf(file, expr);
+  const use = module && dateUseOf(file, module, trace);
+  return use && noEdit('This shows the time or uses it as a date, which monotonic time is not.', use);
+}
+
+/**
+ * Suggests switching a lease's writers and readers, or else adding a monotonic field beside the date. Each place where the time may leave
+ * the VM is a conflict. `isLocal` says that the rule has found none.
+ */
+export function leaseSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined, isLocal: boolean): Attempt {
+  const exit = exitOf(file, check, project);
+  if (exit) return exit;
+  const ready = isLocal ? (switchWritersAndReaders(file, check, project) ?? suggestMonotonicField(file, check, project)) : undefined;
+  if (ready) return [ready];
+  const doubts = doubtsAbout(file, check, project);
+  const conflictsFor = (advice: string): readonly Conflict[] =>
+    doubts.map(({ fact, usesTime, keepsType: _, ...place }) => ({ ...place, message: `${fact}. ${usesTime ? advice : mustStayLocal}` }));
+  const maySwitch = doubts.length > 0 && !doubts.some(({ keepsType }) => keepsType);
+  const switched = maySwitch ? switchWritersAndReaders(file, check, project, 'conflicts') : undefined;
+  if (switched)
+    return withConflicts(conflictsFor('It is now monotonic: use the same clock there, and do not send, store or show it.'), [switched]);
+  const foreign = [...check.trace.fields.keys()].flatMap((name) => foreignStructsWith(file, check, name))[0];
+  if (foreign) return noEdit('The time is a field of another module’s struct, to which the edit cannot add a monotonic one.', foreign);
+  const added = doubts.length > 0 ? suggestMonotonicField(file, check, project, 'conflicts') : undefined;
+  if (!added) return whyDateIsNeeded(file, check) ?? [];
+  return withConflicts(conflictsFor('The date stays, but only the new field is checked: set both, and keep the lease on this node.'), [
+    added,
+  ]);
+}
+
+function foreignStructsWith(file: FileFacts, { expr }: TimeCheck, field: string): readonly Expr[] {
+  const module = moduleOf(file, expr);
+  const structs = module ? fieldWritesIn(file, module, field).flatMap((write) => enclosing(file, write, 'map')?.struct ?? []) : [];
+  return structs.filter((struct) => struct.kind === 'alias' && struct.name !== module?.name);
+}
+
+const mustStayLocal = 'Check that it is never sent to another node, stored or serialised: monotonic time is valid only in this VM.';
+
+/** What an edit does about uses of the time outside its module: refuse, or leave them to conflicts. */
+type OutsideUses = 'refuse' | 'conflicts';
+
+const hasUnknownUse = (
+  file: FileFacts,
+  module: ModuleDef,
+  traces: readonly TimeTrace[],
+  project: ProjectFacts | undefined,
+  outside: OutsideUses,
+) => (outside === 'refuse' ? hasUntracedUse(file, module, traces, project) : hasUntracedUseInModule(file, module, traces));
+
 /** Switches every reading used by this operation, or by operations that share readings with it, to monotonic time. */
-export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, project: ProjectFacts | undefined): Suggestion | undefined {
+export function switchWritersAndReaders(
+  file: FileFacts,
+  start: TimeOperation,
+  project: ProjectFacts | undefined,
+  outside: OutsideUses = 'refuse',
+): Suggestion | undefined {
   const module = moduleOf(file, start.expr);
   const group = connectedOperations(file, [start]);
   if (!module || !group) return undefined;
   const { operations, traces } = group;
-  if (!traces.every(isOwnWallReading) || hasUntracedUse(file, module, traces, project)) return undefined;
+  if (!traces.every(isOwnWallReading) || hasUnknownUse(file, module, traces, project, outside)) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
-  const exposed = exposedReadings(module, file);
+  const isExposed = (trace: TimeTrace): boolean =>
+    outside === 'refuse' ? hasReadingIn(trace, exposedReadings(module, file)) : dateUseOf(file, module, trace) !== undefined;
   const shifts = new Set(traces.flatMap((trace) => [...trace.shifts]));
   const isUnix = [...shifts].some((e) => e.kind === 'call' && convertsShiftedDate(e));
   // A time returned to callers can be switched if it is an integer, but a date struct must keep its type.
   const isHeldDate = (reading: Call) =>
     !isUnix && integerUnitOf(file, reading) === undefined && publicResultReadings(module, file).has(reading);
-  if (!first || [...readings].some((reading) => exposed.has(reading) || packedReadings(file).has(reading) || isHeldDate(reading)))
+  if (!first || traces.some(isExposed) || [...readings].some((reading) => packedReadings(file).has(reading) || isHeldDate(reading)))
     return undefined;
   const rewrite = new MonotonicRewrite(file, operations, shifts);
   const helpers: string[] = [];
@@ -98,7 +165,12 @@ function unshiftedTimeOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
  * Suggests checking a new field such as `expiry_monotonic` instead of `expiry`, and setting it where the module builds the lease. The
  * edited check fails on a lease that lacks the field. A time passed as a bare parameter becomes `{:monotonic, time}` instead.
  */
-function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
+function suggestMonotonicField(
+  file: FileFacts,
+  check: TimeCheck,
+  project: ProjectFacts | undefined,
+  outside: OutsideUses = 'refuse',
+): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
   const time = unshiftedTimeOf(file, check.time, shifts);
@@ -115,12 +187,16 @@ function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: Proje
     return undefined;
   const name = fieldNameOf(file, time);
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
-  if (module.struct?.has(name ?? '')) return undefined;
+  const struct = module.struct?.has(name ?? '') ? structFieldsOf(file, module) : undefined;
+  const lastField = struct?.kind === 'list' ? struct.items.at(-1) : undefined;
+  if (module.struct?.has(name ?? '') && (outside === 'refuse' || !lastField)) return undefined;
+  if (outside === 'conflicts' && writes.length === 0) return undefined;
+  const others = connectedOperations(file, [check])?.operations.filter(({ expr }) => expr !== check.expr);
   if (writes.length + check.trace.readings.size > 0) {
-    const isOnlyCheck = connectedOperations(file, [check])?.operations.length === 1;
+    const knowsChecks = others !== undefined && (others.length === 0 || outside === 'conflicts');
     const isTyped = typespecsOf(file, module).some(({ code }) => code.includes('%{'));
     const buildsAll = writes.length > 0 && writes.every((write) => isReadingInMap(file, write));
-    if (!buildsAll || !isOnlyCheck || isTyped || hasUntracedUse(file, module, [check.trace], project)) return undefined;
+    if (!buildsAll || !knowsChecks || isTyped || hasUnknownUse(file, module, [check.trace], project, outside)) return undefined;
   }
 
   const rewrite = new MonotonicRewrite(file, [check], shifts);
@@ -139,9 +215,22 @@ function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: Proje
     const deadline = rewrite.shifted(rewrite.clock(reading), shiftedTime(file, value) && value);
     edits.push(insertAt(write.range.end, `, ${tabStop(field)}: ${deadline}`));
   }
+  // Any number is less than `nil`, so with that default a lease would never expire.
+  if (lastField) edits.push(insertAt(lastField.range.end, `, ${tabStop(field)}: ${longAgo}`));
   if (writes.length > 0) {
-    const label = { title: 'Compare monotonic time', caveat: `Set \`${field}\` in leases that are built elsewhere, such as in tests.` };
-    return rewrite.isComplete ? { ...label, class: 'template', edits: [...rewrite.edits(), ...edits] } : undefined;
+    const unset = lastField ? ' One without it counts as expired.' : '';
+    const label = {
+      title: 'Compare monotonic time',
+      caveat: `Set \`${field}\` in leases that are built elsewhere, such as in tests.${unset}`,
+    };
+    const conflicts = (others ?? []).map(({ expr }) => ({
+      message: `This still uses the wall clock. If it decides who holds the lease, use \`${field}\` here too.`,
+      range: expr.range,
+      remainsAs: 'clock-wall-lease',
+    }));
+    return rewrite.isComplete
+      ? withConflicts(conflicts, [{ ...label, class: 'template', edits: [...rewrite.edits(), ...edits] }])[0]
+      : undefined;
   }
   const value = `${rewrite.clock(reading)}${isEnd ? ' + ttl' : ''}`;
   const [title, caveat, comment] =

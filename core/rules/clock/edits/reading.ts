@@ -7,6 +7,7 @@ import { clockOf, isOwnNodeCall } from '../../../analysis/values/known-functions
 import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, callsBelow, type Expr } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
@@ -62,23 +63,25 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
 }
 
 /**
- * Suggests system time for a stored timestamp and the clock calls compared with it. Empty if those calls also measure a local duration, or
- * another file may load the timestamp. Also empty for a possible heartbeat, since a failure detector must not compare two nodes' wall
- * clocks.
+ * Suggests system time for a stored timestamp and the clock calls compared with it.
  */
-export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): Attempt {
   const module = moduleOf(file, value);
   const sent = [...traceOf(file, value).monotonic];
   const group =
     module && sent.length > 0 ? connectedOperations(file, [], [...sent, ...readingsComparedWithLoadedTime(module, file)]) : undefined;
   const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
-  if (!module || !group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
+  if (!module || !group) return [];
+  const duration = group.operations.find(({ left, right }) => isLocal(left) && isLocal(right));
+  if (duration) return noEdit('This measures a duration with the same reading, which must stay monotonic.', duration.expr);
   const isStamp = traceOf(file, value).shifts.size === 0;
-  if (hasLivenessName(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(isOwnNodeCall)))) return [];
+  if (hasLivenessName(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(isOwnNodeCall))))
+    return noEdit('This may be a heartbeat, and a failure detector must not compare the wall clocks of two nodes.', write);
   const readers = [module.name, write.module ?? module.name].flatMap(
     (name) => project?.code.filesWith([lastPart(name), 'monotonic_time']) ?? [],
   );
-  if (readers.some(({ path }) => path !== file.path)) return [];
+  const reader = readers.find(({ path }) => path !== file.path);
+  if (reader) return { message: `\`${reader.path}\` may compare the stored time with its own monotonic clock.` };
   const readings = group.readings.filter((reading) => clockOf(reading) === 'monotonic');
   const label = { title: 'Use system time', caveat: 'Times that are already stored stay monotonic. Readers must allow for clock skew.' };
   return [{ ...label, class: 'fix', edits: readings.map((reading) => toSystemTime(file, reading)) }];

@@ -15,8 +15,7 @@ import { isOrderComparisonWithSelf } from './takeovers';
 
 /** Whether the candidates may be a subset of the connected nodes: those of a group, of one release, or with some name or role. */
 export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
-  const exprs = exprsIn(file, module);
-  if (exprs.some((e) => selectsNodes(file, e))) return true;
+  if (subsetSelectionIn(file, module)) return true;
   if (!project) return false;
   const selectsElsewhere = (e: Expr): boolean => {
     const isForeign = e.kind === 'call' && !calledFunction(file, e) && project.code.functionsNamed(calledName(e)).length > 0;
@@ -26,9 +25,12 @@ export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: P
   return (
     (project.umbrella && project.releases.length > 1) ||
     childConditionsOf(module, project).includes('by role') ||
-    exprs.some(selectsElsewhere)
+    exprsIn(file, module).some(selectsElsewhere)
   );
 }
+
+export const subsetSelectionIn = (file: FileFacts, module: ModuleDef): Expr | undefined =>
+  exprsIn(file, module).find((e) => selectsNodes(file, e));
 
 /** Whether every node seems to run one instance of the server: it has no computed name and is not started conditionally. */
 export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
@@ -39,8 +41,8 @@ export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: Proj
   return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || childConditionsOf(module, project).length === 0);
 }
 
-/** Whether a lock, a shared store, a registered name, a rank or a vote also affects who leads. `isKnown` selects calls to overlook. */
-export function hasOtherArbiter(file: FileFacts, module: ModuleDef, isKnown: (e: Expr) => boolean = () => false): boolean {
+/** Finds a lock, a shared store, a registered name, a rank or a vote that also affects who leads. `isKnown` selects calls to overlook. */
+export function otherArbiterIn(file: FileFacts, module: ModuleDef, isKnown: (e: Expr) => boolean = () => false): Expr | undefined {
   const exprs = exprsIn(file, module).filter((e) => !isKnown(e));
   const arbitrates = (e: Expr): boolean =>
     (guardKindOf(file, e) ?? 'quorum check') !== 'quorum check' || (e.kind === 'call' && usesSharedStore(e));
@@ -48,9 +50,11 @@ export function hasOtherArbiter(file: FileFacts, module: ModuleDef, isKnown: (e:
     e.kind === 'call' &&
     visibleListOf(file, e) !== undefined &&
     (/_by$/.test(e.name) || predicatesOf(e).some((test) => isOrderComparison(test) && !isOrderComparisonWithSelf(file, test)));
-  const words = wordsOfExprs(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
-  return exprs.some((e) => arbitrates(e) || ranks(e)) || ['vote', 'votes', 'ballot', 'priority'].some((word) => words.has(word));
+  const votes = (e: Expr): boolean => (e.kind === 'field' || e.kind === 'atom') && !wordsOfExprs(e).isDisjointFrom(votingWords);
+  return exprs.find((e) => arbitrates(e) || ranks(e) || votes(e));
 }
+
+const votingWords: ReadonlySet<string> = new Set(['vote', 'votes', 'ballot', 'priority']);
 
 const usesSharedStore = (call: Call): boolean =>
   hasAnyEffect(call, 'reads rows', 'changes rows', 'inserts rows') ||

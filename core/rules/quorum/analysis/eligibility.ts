@@ -11,10 +11,10 @@ import { isLeaderName, isThisNode } from './claims';
 import { comparesWithSelf, impliesLeaderGone, type Takeover, takeoverPathsIn } from './takeovers';
 
 /**
- * Whether the takeover tests anything but the loss of the leader, the node's role in the election, its rank, or the `quorum` check. An edit
+ * Finds a test of anything but the loss of the leader, the node's role in the election, its rank, or the `quorum` check. An edit
  * that also demands the lowest node may then leave no node that meets both.
  */
-export function hasOtherCondition(file: FileFacts, { claim, site, reason }: Takeover, quorum?: Expr): boolean {
+export function otherConditionOf(file: FileFacts, { claim, site, reason }: Takeover, quorum?: Expr): Expr | undefined {
   const paths = takeoverPathsIn(file).filter((each) => each.claim === claim && each.reason === reason);
   const steps = [site, claim, ...paths.flatMap(({ path }) => path)];
   const tests = steps.flatMap((step): ValuePart[] => [
@@ -29,11 +29,11 @@ export function hasOtherCondition(file: FileFacts, { claim, site, reason }: Take
     comparesWithSelf(file, e) ||
     picksAmongAllNodes(file, e) ||
     testsRole(e);
-  return tests.some(([test, path]) => {
+  return tests.find(([test, path]) => {
     if (!patternIds(file).has(test.id)) return !partsOf(file, test).every(isKnown);
     const isMessage = functionClauseOf(file, test)?.clause.patterns.at(-1) !== test;
     return !isMessage && !path.every((selector) => !selector.startsWith('.') || isRoleField(selector.slice(1)));
-  });
+  })?.[0];
 }
 
 const operandsOf = (e: Expr): readonly Expr[] =>

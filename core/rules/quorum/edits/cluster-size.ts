@@ -20,7 +20,7 @@ import { libraryFunctionOf } from '../../../libraries/functions';
 import { codeOf, elixir, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { allowsStaticClusterSize, appAtomOf } from '../../../lint/edits/settings';
-import type { Suggestion } from '../../../lint/rule';
+import type { NoEditReason, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { configIn } from '../../../project/config';
 import { isInProduction } from '../../../project/environment';
@@ -29,7 +29,7 @@ import type { Label } from '../../../text/labels';
 import { isOneOf } from '../../../text/one-of';
 import { overlaps, type TextEdit } from '../../../text/positions';
 import { isThisNode } from '../analysis/claims';
-import { electsAmongSubset } from '../analysis/electorate';
+import { electsAmongSubset, subsetSelectionIn } from '../analysis/electorate';
 
 export interface ClusterSize {
   readonly code: string;
@@ -120,15 +120,21 @@ const singleNodeSettingNamesIn = (file: FileFacts): readonly string[] =>
     keys.length === 1 && (isOneNode(file, value) || defaultsToOneNode(file, value)) ? keys : [],
   );
 
-/**
- * Returns the cluster size for an election's quorum. Undefined if only some nodes are candidates, or with two nodes, where the survivor
- * could never take over.
- */
-export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
+/** Returns the cluster size for an election's quorum, or why no majority can be required. */
+export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | NoEditReason {
   const module = moduleOf(file, near);
   const largest = project?.clusterSize?.size ?? Math.max(...(project?.replicas ?? []).map(({ count }) => count));
-  return largest === 2 || (module && electsAmongSubset(file, module, project)) ? undefined : clusterSizeAt(file, near, project);
+  if (largest === 2) return { message: 'A majority of two nodes needs both, so the survivor of a crash could never lead.' };
+  if (module && electsAmongSubset(file, module, project)) {
+    const range = subsetSelectionIn(file, module)?.range;
+    return { message: 'Only some nodes may be candidates, and the edit cannot count a majority of those.', ...(range && { range }) };
+  }
+  return clusterSizeAt(file, near, project) ?? noFixedSize;
 }
+
+export const noFixedSize: NoEditReason = {
+  message: 'A library or an autoscaled cluster has no fixed number of nodes, of which to require a majority.',
+};
 
 const isStableClusterValue = (file: FileFacts, e: Expr): boolean =>
   !shrinkingSourceOf(file, e) &&

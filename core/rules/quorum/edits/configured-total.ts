@@ -8,6 +8,7 @@ import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../
 import { arithmeticOperationOf } from '../../../analysis/values/evaluation/functions';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf } from '../../../elixir/facts';
 import { containsKind, type Expr } from '../../../elixir/ir';
+import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
@@ -15,13 +16,15 @@ import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';
-import { clusterSizeAt, privateFunction, suggestWithClusterSize } from './cluster-size';
+import { clusterSizeAt, noFixedSize, privateFunction, suggestWithClusterSize } from './cluster-size';
 
-export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
+export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): Attempt {
   const counts = traceToNodeCounts(file, total, 4);
   const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project) ?? []);
-  // An Elixir `when` guard cannot read the configuration.
-  if (counts.length === 0 || sizes.length < counts.length || counts.some((count) => isInGuard(file, count))) return [];
+  if (counts.length === 0) return noEdit('A caller supplies this number, so the configured size has to be passed there.', total);
+  if (sizes.length < counts.length) return noFixedSize;
+  const guarded = counts.find((count) => isInGuard(file, count));
+  if (guarded) return noEdit('A guard cannot read the configured cluster size.', guarded);
   const open = sizes.find(({ needsVariable }) => needsVariable);
   const name = freshName(file, total, 'configured_size');
   const branches = `Node.alive?(), do: ${open?.code}, else: 1`;

@@ -16,6 +16,7 @@ import { countsNodesWithoutSelf } from '../../../analysis/nodes/visible-nodes';
 import { splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
+import { type Attempt, isReason, noEdit } from '../../../lint/edits/attempt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
@@ -32,12 +33,13 @@ type Project = ProjectFacts | undefined;
  * Suggests a majority only if every other use of the half is the same kind of comparison. As a zero-based index, for example, half is
  * already correct.
  */
-export function majoritySuggestions(file: FileFacts, half: HalfThreshold | QuorumComparison, project: Project): readonly Suggestion[] {
+export function majoritySuggestions(file: FileFacts, half: HalfThreshold | QuorumComparison, project: Project): Attempt {
   const { bound, total } = half;
-  if (!contains(bound.range, total.range)) return [];
+  if (!contains(bound.range, total.range)) return noEdit('The half is computed apart from the comparison, and may have other uses.', total);
   const isExceeded = 'expr' in half && mustExceed(half);
   const uses = judgeUses(file, half, bound, project).filter((use) => !('expr' in half && isUseAt(file, use, half.expr)));
-  if (uses.some(({ kind, verdict }) => verdict !== 'too few' || kind !== (isExceeded ? 'exceeded' : 'reached'))) return [];
+  const other = uses.find(({ kind, verdict }) => verdict !== 'too few' || kind !== (isExceeded ? 'exceeded' : 'reached'));
+  if (other) return other.at ? noEdit('This also uses the half, and may be wrong with one more.', other.at) : [];
   const roundsDown =
     bound.kind === 'call' ? /^(?:div|floor_div|bsr)$/.test(bound.name) : bound.kind === 'binary' && bound.operator === '>>>';
   const code = codeOf(file, bound.range);
@@ -98,7 +100,8 @@ function definitionFix(file: FileFacts, comparison: QuorumComparison, project: P
     return other ? mustExceed(other) || !alwaysRequires(other, 'half') : isOperatorExpr(parent);
   };
   if (mustExceed(comparison) || uses.some(reliesOnHalf)) return undefined;
-  const [suggestion] = majoritySuggestions(file, comparison, project);
+  const outcome = majoritySuggestions(file, comparison, project);
+  const [suggestion] = isReason(outcome) ? [] : outcome;
   return suggestion && { title: 'Define the quorum as more than half', edits: suggestion.edits };
 }
 

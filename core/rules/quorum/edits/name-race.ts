@@ -2,11 +2,11 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, firstFound, functionClauseOf, isInGuard, parentOf } from '../../../elixir/facts';
 import { bothOrders, calledName, containsKind, type Expr, isAtom, tagOf, valueOfPair } from '../../../elixir/ir';
+import { type Attempt, isReason, noEdit } from '../../../lint/edits/attempt';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
-import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
@@ -14,7 +14,7 @@ import { isOwnIdentity } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
 import { electorateSizeAt, generateQuorumCheck, labelWithCaveats, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
-import { promotionStatementsAt, startsWork } from './promotion';
+import { promotionStatementsAt, workStartedBy } from './promotion';
 import { holdsLeaderName, isLeadingValue, type RoleSlot, slotsWrittenBy } from './role';
 
 /**
@@ -22,24 +22,27 @@ import { holdsLeaderName, isLeadingValue, type RoleSlot, slotsWrittenBy } from '
  * the minority stops acting as leader, and no retry is needed afterwards.
  * Not offered if a pattern or a `when` guard reads the role, or if the winner starts work immediately.
  */
-export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): readonly Suggestion[] {
+export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): Attempt {
   const { module, claim, registration } = race;
   const run = new Set(claim ? exprsRunBy(file, promotionStatementsAt(file, claim)) : []);
   const slots = slotsWrittenBy(file, module, run);
   const effects = new Set([...run].filter((e) => !calledName(e).startsWith(':global.')));
   const exprs = exprsIn(file, module);
-  const isMatched = (slot: RoleSlot): boolean => {
+  const patternOf = (slot: RoleSlot): Expr | undefined => {
     const { place } = slot.write;
-    return (
-      place.kind === 'store' ||
-      exprs.some((e) => {
-        const parent = patternIds(file).has(e.id) && isLeadingValue(file, slot, e) ? parentOf(file, e) : undefined;
-        if (!parent || place.kind !== 'field') return parent !== undefined && parentOf(file, parent)?.kind !== 'case';
-        return valueOfPair(parent, place.key) === e;
-      })
-    );
+    return exprs.find((e) => {
+      const parent = patternIds(file).has(e.id) && isLeadingValue(file, slot, e) ? parentOf(file, e) : undefined;
+      if (!parent || place.kind !== 'field') return parent !== undefined && parentOf(file, parent)?.kind !== 'case';
+      return valueOfPair(parent, place.key) === e;
+    });
   };
-  if ((claim && slots.length === 0) || startsWork(file, module, effects) || slots.some(isMatched)) return [];
+  const work = workStartedBy(file, module, effects);
+  if (work) return noEdit('This may start work, which would keep running without a majority.', work);
+  if (claim && slots.length === 0) return noEdit('The winner stores no role here, to which a check for a majority could be added.', claim);
+  const store = slots.find(({ write }) => write.place.kind === 'store');
+  if (store) return noEdit('Any code can read the role from this store, without a check for a majority.', store.write.at);
+  const pattern = firstFound(slots, patternOf);
+  if (pattern) return noEdit('A pattern reads the role, and cannot ask the other nodes for a majority.', pattern);
   // Copying the role into the next state does not count as a read.
   const isPassedOn = (e: Expr): boolean => writesIn(module, file).some(({ value, written }) => value === e || written === e);
   const reads = slots.flatMap((slot) =>
@@ -52,8 +55,12 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   );
   const all = [...reads.map(({ read }) => read), ...lookups];
   const [first] = all;
-  const size = first && electorateSizeAt(file, first, project);
-  if (!size || (size.isLocal && all.length > 1) || all.some((e) => isInGuard(file, e))) return [];
+  if (!first) return noEdit('The module never asks whether it holds this name, so there is no test to add a majority to.', registration);
+  const size = electorateSizeAt(file, first, project);
+  if (isReason(size)) return size;
+  if (size.isLocal && all[1]) return noEdit('This second read of the role may not have the cluster size in scope.', all[1]);
+  const guard = all.find((e) => isInGuard(file, e));
+  if (guard) return noEdit('A guard reads the role, and cannot ask the other nodes for a majority.', guard);
   const [name] = registration.args;
   const globalName = name && !containsKind(name, 'variable') ? codeOf(file, name.range) : undefined;
   const quorum = generateQuorumCheck(file, first, size, { globalName });
@@ -72,6 +79,8 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     if (!otherwise && !takesNil) return undefined;
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
+  const needsName = reads[edits.indexOf(undefined)];
+  if (needsName) return noEdit('This needs a leader, and there is none without a majority.', needsName.read);
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
   const healCaveat = !globalName && 'After a heal, two nodes lead until `:global` has resolved the name.';
   const title = labelWithCaveats('Lead only while a majority replies', 'Check the role before each job.', healCaveat, probeDelayCaveat);

@@ -32,16 +32,16 @@ export function promotionStatementsAt(file: FileFacts, site: Expr): readonly Exp
 
 export const startVerbPattern = /^(?:start|resume|enable|activate)/;
 
-/** Whether the code, or a message that it sends to the server, may start something that a step-down would have to stop. */
-export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): boolean {
+/** Finds a call in the code, or in the handler of a message that it sends, that may start something that a step-down would have to stop. */
+export function workStartedBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): Expr | undefined {
   const handlers = atomsSentIn(file, module).flatMap(({ call, message }) => (run.has(call) ? handlersOf(module, message).slice(0, 1) : []));
   const later = exprsRunBy(
     file,
     handlers.map(({ clause }) => clause.body),
   );
   return (
-    [...run].some((e) => e.kind === 'call' && !needsNoUndoing(file, e)) ||
-    later.some((e) => e.kind === 'call' && startVerbPattern.test(e.name) && !calledFunction(file, e))
+    [...run].find((e) => e.kind === 'call' && !needsNoUndoing(file, e)) ??
+    later.find((e) => e.kind === 'call' && startVerbPattern.test(e.name) && !calledFunction(file, e))
   );
 }
 

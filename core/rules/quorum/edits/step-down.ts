@@ -22,7 +22,7 @@ import {
   timerMessageOf,
 } from './check-timer';
 import type { Election } from './elected-node';
-import { onlyWritesRole, promotionStatementsAt, resultKindOf, startsWork } from './promotion';
+import { onlyWritesRole, promotionStatementsAt, resultKindOf, workStartedBy } from './promotion';
 import { holdsLeaderName, holdsPid, type RoleSlot, roleTestCode, roleWriteCode, slotsWrittenBy } from './role';
 
 export interface StepDown {
@@ -51,7 +51,7 @@ export function stepDownOf(
   const run = new Set(exprsRunBy(file, [...statements, ...promotionStatementsAt(file, claim)]));
   const [first, ...others] = slotsWrittenBy(file, module, run);
   const demotion = ownStepDownCallCode(file, module);
-  if (!first || (!demotion && startsWork(file, module, run))) return undefined;
+  if (!first || (!demotion && workStartedBy(file, module, run))) return undefined;
   const slots: Slots = [first, ...others];
   const [message, timeout] = [checkMessageOf(file, module), serverTimeoutOf(file, module)];
   const down = demotion ?? roleWriteCode(file, slots, 'following');
@@ -126,7 +126,7 @@ function checkBodyCode({ round, publish }: Election, slot: RoleSlot, arms: reado
 const stepDownNamePattern = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
 
 /** Returns a callback result that calls the module's own step-down function, if it has one. That function knows which work to stop. */
-function ownStepDownCallCode(file: FileFacts, module: ModuleDef): string | undefined {
+export function ownStepDownCallCode(file: FileFacts, module: ModuleDef): string | undefined {
   const def = module.functions.find(
     ({ name, arity }) =>
       arity === 1 && (stepDownNamePattern.test(name) || /^become_(?:follower|standby|backup|replica|secondary)$/.test(name)),

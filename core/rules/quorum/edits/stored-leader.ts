@@ -2,13 +2,22 @@
 
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { enclosingConjunctsOf } from '../../../analysis/values/control-dependence';
-import { calledFunction, clausesCalledBy, definitionOf, dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { atomsIn, exprsIn, type FileFacts, fullNameOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import {
+  bodiesOf,
+  calledFunction,
+  clausesCalledBy,
+  definitionOf,
+  dependenciesInFileOf,
+  exprsRunBy,
+} from '../../../analysis/values/data-flow';
+import { atomsIn, exprsIn, type FileFacts, type FunctionDef, fullNameOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { bothOrders, type Clause, calledName, children, conditionOf, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
+import { isReason, noEdit } from '../../../lint/edits/attempt';
 import { codeOf } from '../../../lint/edits/code';
+import type { Conflict, NoEditReason } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
-import { contains, type TextEdit } from '../../../text/positions';
+import { contains, type Place, type TextEdit } from '../../../text/positions';
 import { leadershipClaimsIn } from '../analysis/claims';
 import { readsPlace, storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
 import { mayRunOnLeader } from '../analysis/step-downs';
@@ -74,25 +83,29 @@ export function isWrittenAsRole(file: FileFacts, election: Expr, writes = stored
   );
 }
 
-/** Whether a server in another file stores the result on node events. The edit cannot add its timer there. */
-export function isStoredElsewhere(file: FileFacts, election: Expr, project: ProjectFacts | undefined): boolean {
+/** Returns a conflict for each server in another file that stores the result on node events. The edit cannot add its timer there. */
+export function storedElsewhereConflicts(file: FileFacts, election: Expr, project: ProjectFacts | undefined): readonly Conflict[] {
   const module = moduleOf(file, election);
-  if (!module || !project) return false;
+  if (!module || !project) return [];
   const others = project.code.filesNaming(module.name).filter(({ path }) => path !== file.path);
-  const stored = others.flatMap(({ path }) => project.code.gatherIn(path, storedCallsIn));
-  return module.functions.some(
-    (def) => stored.includes(fullNameOf(def)) && def.clauses.some(({ clause }) => exprsRunBy(file, [clause]).includes(election)),
-  );
+  const elects = (def: FunctionDef): boolean => exprsRunBy(file, bodiesOf(def)).includes(election);
+  const message = 'This stores the role on node events only. Repeat it twice a second, or a cut-off leader leads until its links time out.';
+  return others
+    .flatMap(({ path }) => project.code.gatherIn(path, storedCallsIn))
+    .filter(({ name }) => module.functions.some((def) => fullNameOf(def) === name && elects(def)))
+    .map(({ path, range }) => ({ message, path, range }));
 }
 
-const storedCallsIn = (file: FileFacts): readonly string[] =>
+const storedCallsIn = (file: FileFacts): readonly (Place & { readonly name: string })[] =>
   file.modules
     .filter((module) => atomsIn(module, file).has('nodedown'))
     .flatMap((module) =>
       exprsIn(file, module).flatMap((e) => {
         const call = e.kind === 'call' ? (e.replaces ?? e) : undefined;
         if (!call || call.local || onlyComputesOrLogs(call) || storedRoleWritesOf(file, e).length === 0) return [];
-        return handlersRunning(file, module, [e]).some(({ body }) => isPeriodic(file, body)) ? [] : calledName(call);
+        return handlersRunning(file, module, [e]).some(({ body }) => isPeriodic(file, body))
+          ? []
+          : { name: calledName(call), path: file.path, range: { start: call.callee.start, end: call.callee.end } };
       }),
     );
 
@@ -103,17 +116,33 @@ const handlersRunning = (file: FileFacts, module: ModuleDef, exprs: readonly Exp
     .flatMap(({ clauses }) => clauses.map(({ clause }) => clause))
     .filter(({ body }) => exprsRunBy(file, [body]).some((e) => exprs.includes(e)));
 
+export interface Recheck {
+  readonly edits: readonly TextEdit[];
+  /** The effects that the timer would repeat. */
+  readonly conflicts: readonly Conflict[];
+}
+
+const noRecheck: Recheck = { edits: [], conflicts: [] };
+
+export const electsOnlyOnce = 'No leader runs this election again, and a node that boots has no majority yet.';
+
 /**
- * Adds a timer to a stored role, because a cut-off leader may get `:nodedown` later than its successor. Empty if none is needed, and
- * undefined if a leader would keep its role.
+ * Adds a timer to a stored role, because a cut-off leader may get `:nodedown` later than its successor. Returns a reason if a leader would
+ * keep its role.
  */
-export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, stored: readonly Write[]): readonly TextEdit[] | undefined {
+export function recheckOf(file: FileFacts, election: Expr, gate: TextEdit, stored: readonly Write[]): Recheck | NoEditReason {
   const module = moduleOf(file, election);
-  if (!module) return [];
+  if (!module) return noRecheck;
   const electing = handlersRunning(file, module, [election]);
-  if (stored.length === 0)
-    return electing.some(({ body }) => isPeriodic(file, body)) || !hasLastingEffect(file, module, election) ? [] : undefined;
-  if (!isWrittenAsRole(file, election, stored) || !mayRunOnLeader(file, election)) return undefined;
+  if (!stored[0]) {
+    const effect = electing.some(({ body }) => isPeriodic(file, body)) ? undefined : lastingEffectOf(file, module, election);
+    return effect
+      ? noEdit('What the leader does here outlasts the check, and nothing ends it when the majority is lost.', effect)
+      : noRecheck;
+  }
+  if (!isWrittenAsRole(file, election, stored))
+    return noEdit('The election sets this role and never clears it, so a leader would keep it without a majority.', stored[0].at);
+  if (!mayRunOnLeader(file, election)) return noEdit(electsOnlyOnce, election);
   const storing = handlersRunning(
     file,
     module,
@@ -128,32 +157,27 @@ export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, st
     module,
     rewrites.map(({ at }) => at),
   ).filter(({ body }) => !electing.some((each) => each.body === body) && timerMessageOf(file, body) === 'check_leader');
-  if ([...periodic, ...added].some((handler) => isFrequent(file, module, handler))) return [];
-  for (const handler of serverTimeoutOf(file, module) ? [] : handlers) {
-    const [statements, state] = [repeatableStatementsOf(file, module, handler, election, stored), handler.patterns[1]];
-    if (!statements || state?.kind !== 'variable') continue;
-    const message = checkMessageOf(file, module);
-    const repeated = statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : []));
-    const readsState = statements.some((e) => bindingsUsedIn(file, e).some(({ at }) => at === state));
-    return periodicCheckEdits(
-      file,
-      module,
-      message,
-      [scheduleCheckCode(message), ...repeated].join('\n'),
-      readsState ? state.name : '_state',
-    );
-  }
-  return periodic.length > 0 ? [] : undefined;
+  if ([...periodic, ...added].some((handler) => isFrequent(file, module, handler))) return noRecheck;
+  const timeout = serverTimeoutOf(file, module);
+  const outcomes = (timeout ? [] : handlers).map((handler) => repeatHandler(file, module, handler, election, gate, stored));
+  const [best] = outcomes.filter((each): each is Recheck => !isReason(each)).toSorted((a, b) => a.conflicts.length - b.conflicts.length);
+  if (best?.conflicts.length === 0) return best;
+  if (periodic.length > 0) return noRecheck;
+  if (timeout) return noEdit('A timer that checks the majority would keep resetting this timeout.', timeout);
+  return best ?? outcomes[0] ?? noEdit('No handler of a message stores this role, so a timer has nothing to repeat.', stored[0].at);
 }
 
-/** Whether a server keeps the role in another way than by a write: as work that it starts, a state of a machine, or a loop's argument. */
-function hasLastingEffect(file: FileFacts, module: ModuleDef, election: Expr): boolean {
-  if (!runsInServer(file, election)) return false;
+/** Finds how a server keeps the role other than by a write: as work that it starts, a state of a machine, or a loop's argument. */
+function lastingEffectOf(file: FileFacts, module: ModuleDef, election: Expr): Expr | undefined {
+  if (!runsInServer(file, election)) return undefined;
   const decided = [...exprsDecidedBy(file, module, election)];
-  const claims = handlersRunning(file, module, [election]).length > 0 && decided.some((e) => leadershipClaimsIn(file).includes(e));
-  const starts = decided.some((e) => e.kind === 'call' && startVerbPattern.test(e.name));
-  return claims || (atomsIn(module, file).has('nodedown') && (starts || !module.behaviours.includes('GenServer')));
+  const claim =
+    handlersRunning(file, module, [election]).length > 0 ? decided.find((e) => leadershipClaimsIn(file).includes(e)) : undefined;
+  if (claim || !atomsIn(module, file).has('nodedown')) return claim;
+  return decided.find(startsSomething) ?? (module.behaviours.includes('GenServer') ? undefined : election);
 }
+
+const startsSomething = (e: Expr): boolean => e.kind === 'call' && startVerbPattern.test(e.name);
 
 const timersOf = (file: FileFacts, module: ModuleDef, { body }: Clause): readonly Expr[] =>
   atomsSentIn(file, module).flatMap(({ call, message }) => (message === timerMessageOf(file, body) && call.name !== 'send' ? call : []));
@@ -168,32 +192,45 @@ const isFrequent = (file: FileFacts, module: ModuleDef, handler: Clause): boolea
 
 const logs = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Logger' || e.module === 'IO');
 
-/** Returns the handler's statements without its logging and its timer. Undefined if they use the message or would repeat an effect. */
-function repeatableStatementsOf(
+/** Adds a timer that runs the handler's statements, without its logging and its own timer. */
+function repeatHandler(
   file: FileFacts,
   module: ModuleDef,
   handler: Clause,
   election: Expr,
+  gate: TextEdit,
   stored: readonly Write[],
-): readonly Expr[] | undefined {
+): Recheck | NoEditReason {
   const { body, patterns } = handler;
   const timers = timersOf(file, module, handler);
   const restartsTimer = (e: Expr): boolean => e.kind === 'call' && timers.includes(definitionOf(file, e));
   const statements = statementsOf(body).filter((e) => !logs(e) && !restartsTimer(e));
+  const run = exprsRunBy(file, statements);
+  const start = run.find(startsSomething);
+  if (start && !run.some((e) => e.kind === 'call' && /^(?:stop|pause|disable|deactivate|terminate)/.test(e.name)))
+    return noEdit('Nothing stops the work that starts here, so it would go on without a majority.', start);
+  const state = patterns[1];
   const inputs = statements.flatMap((e) => bindingsUsedIn(file, e)).filter(({ at }) => !contains(body.range, at.range));
+  if (state?.kind !== 'variable' || inputs.some(({ at }) => at !== state))
+    return noEdit('This handler elects with what its patterns match, so a timer cannot repeat it.', patterns[0] ?? body);
+  const message = checkMessageOf(file, module);
+  const repeated = statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : []));
+  const check = [scheduleCheckCode(message), ...repeated].join('\n');
+  const edits = periodicCheckEdits(file, module, message, check, inputs.length > 0 ? state.name : '_state');
+  if (!edits) return noEdit('The edit can add its timer only to a `GenServer` with an `init/1`.', body);
   const isRepeatable = (e: Expr): boolean => {
     if (e.kind === 'binary') return !['+', '-'].includes(e.operator);
     return e.kind !== 'call' || Boolean(calledFunction(file, e) || storeWriteOf(e)) || (onlyComputesOrLogs(e) && !logs(e));
   };
-  const always = exprsRunBy(file, statements, (e) => runsOnlyOnChange(file, e, election, stored));
-  const called = exprsRunBy(file, statements).flatMap((e) => (e.kind === 'call' ? e.name : []));
-  // Clearing the role would leave the work running.
-  if (
-    called.some((name) => startVerbPattern.test(name)) &&
-    !called.some((name) => /^(?:stop|pause|disable|deactivate|terminate)/.test(name))
-  )
-    return undefined;
-  return inputs.every(({ at }) => at === patterns[1]) && always.every(isRepeatable) ? statements : undefined;
+  const effects = exprsRunBy(file, statements, (e) => runsOnlyOnChange(file, e, election, stored)).filter((e) => !isRepeatable(e));
+  const outermost = effects.filter((e) => !effects.some((other) => other !== e && contains(other.range, e.range)));
+  return {
+    edits,
+    conflicts: outermost.map((e) => ({
+      message: 'This now runs twice a second. Run it only when the leader has changed.',
+      range: e.range,
+    })),
+  };
 }
 
 /** Whether `e` runs only if the new role differs from the stored one: under `new != old`, or `new and not old` and its reverse. */

@@ -7,18 +7,27 @@ import { conditionsOf, enclosingConjunctsOf } from '../../../analysis/values/con
 import { callingClausesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import {
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  firstFound,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+} from '../../../elixir/facts';
 import { bothOrders, calledName, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { type Attempt, isReason, noEdit } from '../../../lint/edits/attempt';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import type { Suggestion } from '../../../lint/rule';
+import type { NoEditReason, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isThisNode, leadershipClaimsIn } from '../analysis/claims';
-import { electsAmongSubset, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
-import { hasOtherCondition } from '../analysis/eligibility';
+import { electsAmongSubset, otherArbiterIn, runsOnEachNode } from '../analysis/electorate';
+import { otherConditionOf } from '../analysis/eligibility';
 import type { QuorumGuardedClaim } from '../analysis/step-downs';
 import {
   bodyAround,
@@ -39,8 +48,8 @@ import {
   suggestWithClusterSize,
 } from './cluster-size';
 import { generateElection } from './elected-node';
-import { lastDecisionSite, promotionStatementsAt } from './promotion';
-import { stepDownOf } from './step-down';
+import { lastDecisionSite, promotionStatementsAt, workStartedBy } from './promotion';
+import { ownStepDownCallCode, stepDownOf } from './step-down';
 import { bindStateEdits, fallbackOf, resolveResultExpr } from './takeover-fallback';
 
 type Project = ProjectFacts | undefined;
@@ -50,12 +59,15 @@ type Takeovers = readonly [Takeover, ...Takeover[]];
  * Returns the suggestion that elects one node and steps down. A plain function, which has no place for a step-down, gets a guard instead.
  * A majority alone is never offered: after a crash, every survivor has one.
  */
-export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
+export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): Attempt {
   const clause = functionClauseOf(file, takeover.site);
   const size = electorateSizeAt(file, takeover.site, project);
-  if (!clause || !size) return [];
+  if (isReason(size)) return size;
+  if (!clause) return [];
   const takeovers = withSiblingTakeovers(file, takeover);
-  if ((size.isLocal && takeovers.length > 1) || leavesUnguardedClaim(file, takeovers)) return [];
+  const unguarded = unguardedClaimBeside(file, takeovers);
+  if (unguarded) return noEdit('This branch also makes the node the leader, and would still do so without a majority.', unguarded);
+  if (size.isLocal && takeovers[1]) return noEdit('This second takeover may not have the cluster size in scope.', takeovers[1].site);
   const [, ...others] = takeovers;
   const inner = { ...takeover, site: lastDecisionSite(file, takeover.site, takeover.claim) };
   // Takeovers that reach the same inner site share its quorum check.
@@ -64,27 +76,53 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
     inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], project),
     electionSuggestions(file, clause, takeovers, project),
   ].filter(({ length }) => length > 0);
-  if (whole.length > 0 || takeovers.some(({ site }) => runsInServer(file, site))) return whole;
+  if (whole.length > 0) return whole;
+  if (takeovers.some(({ site }) => runsInServer(file, site))) return whyNoElection(file, clause, takeovers) ?? [];
   const isDecided = ({ site }: Takeover) => isDecidedByRank(file, site) || isDecidedByGlobalName(file, site, clause.def.module, project);
   if (takeovers.every(isDecided)) return quorumGuardSuggestions(file, clause, takeovers, size, false);
-  const mayBreakTie = !ranksNodes(file, takeovers) && mayElectByNodeName(file, clause.def.module, project);
-  return mayBreakTie && !takeovers.some((each) => hasOtherCondition(file, each))
+  const mayBreakTie = !rankingIn(file, takeovers) && mayElectByNodeName(file, clause.def.module, project);
+  return mayBreakTie && !takeovers.some((each) => otherConditionOf(file, each))
     ? quorumGuardSuggestions(file, clause, takeovers, size, true)
-    : [];
+    : (whyNoElection(file, clause, takeovers) ?? []);
 }
 
-/** Whether a branch beside a takeover also makes this node the leader, and would do so without a majority. */
-function leavesUnguardedClaim(file: FileFacts, takeovers: Takeovers): boolean {
+/** Says what keeps the edit from electing by node name. `quorum` is the module's own check. */
+function whyNoElection(file: FileFacts, { def }: FunctionClause, takeovers: Takeovers, quorum?: Expr): NoEditReason | undefined {
+  const { module } = def;
+  const arbiter = otherArbiterIn(file, module);
+  if (arbiter) return noEdit('This also decides who leads, and an election by node name could disagree with it.', arbiter);
+  const condition = firstFound(takeovers, (each) => otherConditionOf(file, each, quorum));
+  if (condition) return noEdit('The elected node may fail this condition, and then no node would lead.', condition);
+  const [{ site, claim }] = takeovers;
+  const rank = rankingIn(file, takeovers);
+  if (rank && (takeovers.length > 1 || !runsInServer(file, site) || hasLeaderTimeout(file, takeovers[0])))
+    return noEdit('The nodes already rank themselves here, and a second election could disagree.', rank);
+  if (!runsInServer(file, site) || ownStepDownCallCode(file, module)) return undefined;
+  const work = workStartedBy(
+    file,
+    module,
+    new Set(
+      exprsRunBy(
+        file,
+        [site, claim].flatMap((e) => promotionStatementsAt(file, e)),
+      ),
+    ),
+  );
+  return work && noEdit('This may start work, and the module has no function that stops it when the leader steps down.', work);
+}
+
+/** Finds a branch beside a takeover that also makes this node the leader, and would do so without a majority. */
+function unguardedClaimBeside(file: FileFacts, takeovers: Takeovers): Expr | undefined {
   const around = takeovers.map(({ site }) => bodyAround(file, site));
   const isIn = (part: Expr | undefined, claim: Expr): boolean => part !== undefined && contains(part.range, claim.range);
-  return leadershipClaimsIn(file).some(
+  return leadershipClaimsIn(file).find(
     (claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)),
   );
 }
 
 /** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
 const mayElectByNodeName = (file: FileFacts, module: ModuleDef, project: Project, isKnown?: (e: Expr) => boolean): boolean =>
-  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module, isKnown) && !electsAmongSubset(file, module, project);
+  runsOnEachNode(file, module, project) && !otherArbiterIn(file, module, isKnown) && !electsAmongSubset(file, module, project);
 
 /** Whether the takeover registers a `:global` name, which picks one of the connected nodes, and nothing else has a say. */
 const isDecidedByGlobalName = (file: FileFacts, site: Expr, module: ModuleDef, project: Project): boolean =>
@@ -99,7 +137,7 @@ function withSiblingTakeovers(file: FileFacts, takeover: Takeover): Takeovers {
 }
 
 /** Suggests a step-down for a takeover that already has a quorum check. */
-export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuardedClaim[], project: Project): readonly Suggestion[] {
+export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuardedClaim[], project: Project): Attempt {
   if (!gate) return [];
   const { check, claim } = gate;
   if (claim.kind === 'pair') return [];
@@ -111,13 +149,16 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuar
   const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
   const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
   const takeovers: Takeovers = [{ claim, site, reason }, ...others.filter((other) => !isCaller(other))];
-  return electionSuggestions(file, own, takeovers, project, check);
+  const size = electorateSizeAt(file, site, project);
+  if (isReason(size)) return size;
+  const suggestions = electionSuggestions(file, own, takeovers, project, check);
+  return suggestions.length > 0 ? suggestions : (whyNoElection(file, own, takeovers, check) ?? []);
 }
 
-/** Whether a function with a takeover already singles out this node: by order, or by comparing it with a chosen one. */
-function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
+/** Finds where a function with a takeover already singles out this node: by order, or by comparing it with a chosen one. */
+function rankingIn(file: FileFacts, takeovers: Takeovers): Expr | undefined {
   const clauses = takeovers.flatMap(({ site }) => functionClauseOf(file, site)?.clause ?? []);
-  return exprsRunBy(file, clauses).some((e) => singlesOutThisNode(file, e));
+  return exprsRunBy(file, clauses).find((e) => singlesOutThisNode(file, e));
 }
 
 function singlesOutThisNode(file: FileFacts, e: Expr): boolean {
@@ -208,13 +249,13 @@ function electionSuggestions(
   const { module } = clause.def;
   const hasTimeout = takeovers.some((each) => hasLeaderTimeout(file, each));
   // Do not add a second election if the nodes already rank themselves: the two could disagree.
-  const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
+  const hasProtocol = rankingIn(file, takeovers) && (hasTimeout || others.length > 0);
   if (hasProtocol || !mayElectByNodeName(file, module, project)) return [];
-  if (takeovers.some((each) => hasOtherCondition(file, each, existing))) return [];
+  if (takeovers.some((each) => otherConditionOf(file, each, existing))) return [];
   const size = electorateSizeAt(file, takeover.site, project);
-  const election = size && generateElection(file, module, takeover.site, size, hasTimeout);
+  const election = !isReason(size) && generateElection(file, module, takeover.site, size, hasTimeout);
   const stepDown = election && stepDownOf(file, module, takeover, election, hasTimeout);
-  if (!stepDown) return [];
+  if (!stepDown || !election) return [];
   const condition = `${election.leader} == node()`;
   return suggestWithClusterSize(
     size,

@@ -4,6 +4,7 @@ defmodule Proofs.Application do
   def start(_type, _args) do
     children = [
       Proofs.Captain,
+      Proofs.Chair,
       Proofs.Follower,
       Proofs.Named,
       Proofs.Sweeper,

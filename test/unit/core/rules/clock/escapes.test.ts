@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../../core/elixir/extract';
+import { isReady } from '../../../../../core/lint/conflicts';
 import { lint } from '../../../../../core/lint/linter';
 import { rules } from '../../../../../core/rules';
 import { parsedProject } from '../../../../support/project';
@@ -18,7 +19,11 @@ function check(name: string, code: string, caller = '') {
   const context = { rpcWrappers: [], project };
   const { findings, failures } = lint(file, { rules: clockRules, context, levelOf: ({ severity }) => severity });
   assert.deepEqual(failures, []);
-  const results = findings.flatMap((finding) => resultsOfSuggestions(finding, {}, text).map(({ files }) => files['lib/example.ex'] ?? ''));
+  const results = findings.flatMap((finding) =>
+    resultsOfSuggestions({ ...finding, suggestions: () => finding.suggestions?.().filter(isReady) ?? [] }, {}, text).map(
+      ({ files }) => files['lib/example.ex'] ?? '',
+    ),
+  );
   return { severities: findings.map(({ severity }) => severity), results };
 }
 
@@ -149,7 +154,7 @@ for (const [title, code] of Object.entries({
   'read through a function value': 'def held?(read), do: valid?(read.())',
   'signed, and checked twice': `def grant, do: Crypto.sign(%{expiry: ${now} + 5})\ndef over?(lease), do: ${now} >= lease.expiry`,
 })) {
-  test(`a lease counts as shared (info, no suggestion) when ${title}`, () => {
+  test(`a lease counts as shared (info, no suggestion without a conflict) when ${title}`, () => {
     const { severities, results } = check('Lease', `${code}\n${leaseValidityCheck}`);
     assert.deepEqual(severities, ['info']);
     assert.deepEqual(results, []);

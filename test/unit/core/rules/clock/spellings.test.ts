@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../../core/elixir/extract';
+import { hasConflicts } from '../../../../../core/lint/conflicts';
 import { lint } from '../../../../../core/lint/linter';
 import { rules } from '../../../../../core/rules';
 import { dedent } from '../../../../../core/text/positions';
@@ -440,14 +441,16 @@ const travellingLeases: typeof sharedLeases = {
 };
 
 for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...travellingLeases })) {
-  test(`a shared lease gets no suggestion: ${title}`, () => {
+  test(`a shared lease gets no suggestion, or a conflict if it is not seen to leave: ${title}`, () => {
     const text = `defmodule Lease do\n${code}\nend`;
     const findings = findingsIn(text, others);
     assert.deepEqual(
       findings.map(({ severity }) => severity),
       [title in sharedLeases ? 'info' : 'warning'],
     );
-    assert.deepEqual(resultsOfSuggestions(findings[0]!, {}, text), []);
+    const isUnknown = /^(?:a public struct|held by (?:this|another) node(?:, in a guard)?|free or|checked by|signed with)(?!,)/.test(title);
+    assert.equal(resultsOfSuggestions(findings[0]!, {}, text).length, isUnknown ? 1 : 0);
+    assert.ok(findings[0]!.suggestions!().every(hasConflicts));
   });
 }
 

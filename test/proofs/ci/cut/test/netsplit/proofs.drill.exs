@@ -1,6 +1,6 @@
 version 1
 
-alias Proofs.{Captain, Half, Mirror, Primary, Promoter, Scheduler}
+alias Proofs.{Captain, Chair, Half, Mirror, Primary, Promoter, Scheduler}
 alias Proofs.{Follower, Named, Nightly, Standby, Sweeper, Visible, Watchdog}
 
 defp first?, do: node() == Enum.min([node() | Node.list()])
@@ -23,6 +23,7 @@ drill "bugs that show in a 3 | 2 split" do
   at_most_one "election-without-quorum.timeout", Follower.leader?()
   at_most_one "election-without-quorum.global", Named.leader?()
   at_most_one "election-by-node-order.stored", Sweeper.leader?()
+  at_most_one "election-by-node-order.name", Chair.leader?()
   at_most_one "election-by-node-order.peers", Nightly.leader?()
   at_most_one "leader-never-steps-down", Captain.leader?()
   at_most_one "election-by-node-order", Scheduler.leader?()
