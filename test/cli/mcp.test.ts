@@ -14,6 +14,7 @@ import { rules } from '../../core/rules/index';
 import { kinds } from '../../design/decide/kinds/index';
 import { probeScript } from '../../doctor/probe/script';
 import { assertBrief } from '../support/brief';
+import { tides, tracker } from '../support/conflicting-code';
 import { umbrella } from '../support/design-project';
 import { messagesIn } from '../support/messages';
 import { connect, start } from './mcp-client';
@@ -30,6 +31,14 @@ test('the default tools are read-only, and each description says when to use it'
     assert.equal(annotations?.readOnlyHint, true, name);
     assert.match(description, /\bUse it (?:when|after|before)\b/, name);
   }
+});
+
+test('check lists the conflicts of an edit without its diff, and says why a finding has no edit', async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/tides.ex': tides, 'lib/tracker.ex': tracker });
+  const { text } = await (await connect(t, cwd)).call('check');
+  assert.match(text, /Suggestion with conflicts: Insert the new rows first.*\n +conflict at lib\/tides\.ex:13: /);
+  assert.doesNotMatch(text, /^ +@@ lib\/tides/m);
+  assert.match(text, /There is no quick fix because of lib\/tracker\.ex:10: /);
 });
 
 test('check answers as the manual shows', async (t) => {

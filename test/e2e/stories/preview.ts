@@ -1,8 +1,9 @@
-/** Tests the preview of a two-file template edit, and the link from a finding without an edit to its corrected example. */
+/** Tests the preview of a two-file template edit and of an edit with a conflict, and the ways on from a finding without an edit. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { write } from '../../cli/netsplit';
+import { refillTitle, tides, tracker } from '../../support/conflicting-code';
 import { shapesProject } from '../../support/edit-shapes';
 import { designPage as webview } from '../design-window';
 import { folder, story, workbench } from '../window';
@@ -14,7 +15,12 @@ const step = story('preview', {
   // Drops the tabs that the story before has set, also for those that follow.
   newWindow: true,
   prepare: () =>
-    write(folder, { ...shapesProject, 'lib/evict.ex': 'defmodule Evict do\n  def evict(node), do: Node.disconnect(node)\nend\n' }),
+    write(folder, {
+      ...shapesProject,
+      'lib/tides.ex': tides,
+      'lib/tracker.ex': tracker,
+      'lib/evict.ex': 'defmodule Evict do\n  def evict(node), do: Node.disconnect(node)\nend\n',
+    }),
 });
 
 const squiggle = () => workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first();
@@ -80,6 +86,35 @@ step('an edit started from the hover and applied from the palette keeps its tab 
   await workbench.line('[pips | all]').waitFor();
   assert.equal(readFileSync(path.join(folder, 'lib/dice.ex'), 'utf8'), shapesProject['lib/dice.ex']);
   assert.equal(readFileSync(path.join(folder, 'lib/game.ex'), 'utf8'), changedGame);
+});
+
+step('an edit with a conflict lists it first, links to its line, and needs Apply Anyway', async () => {
+  const { page, preview } = workbench;
+  await workbench.open('tides.ex');
+  await squiggle().click({ force: true });
+  await workbench.quickFix(refillTitle);
+  const conflicts = preview.getByRole('region', { name: 'Conflicts' });
+  await conflicts.getByRole('link', { name: 'Let a race judge this edit…' }).waitFor();
+  await workbench.picture('preview with a conflict');
+  const apply = preview.getByRole('button', { name: 'Apply Anyway' });
+  assert.ok((await conflicts.boundingBox())!.y < (await apply.boundingBox())!.y);
+  await conflicts.getByRole('link', { name: 'lib/tides.ex:13' }).click();
+  await page.locator('.statusbar').getByText('Ln 13').waitFor();
+  await workbench.picture('conflict beside the preview');
+  assert.equal(await page.locator('.tab.dirty', { hasText: 'tides.ex' }).count(), 0);
+  await workbench.endPreview('Apply');
+  await workbench.line(':ets.delete_object').first().waitFor();
+  await workbench.untilNotified('Deal with its 1 conflict');
+  await workbench.run('View: Join All Editor Groups');
+});
+
+step('the light bulb says why there is no quick fix, and goes to that line', async () => {
+  await workbench.open('tracker.ex');
+  await squiggle().click({ force: true });
+  await workbench.quickFix('Why is there no quick fix?');
+  await workbench.page.locator('.statusbar').getByText('Ln 10').waitFor();
+  await workbench.picture('why no quick fix');
+  await workbench.untilNotified('The nodes that are already connected would miss this step.');
 });
 
 step('a finding without an edit opens its page at the corrected example', async () => {
