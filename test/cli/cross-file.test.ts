@@ -76,7 +76,7 @@ end
   const why = async (line: string) => (await netsplit(['check', '--why', line], { cwd })).stdout;
   assert.match(
     await why('lib/shop/plan_cache.ex:4'),
-    /^cache-cleared-on-one-node \(info\): .*\n {2}lib\/shop\/plans\.ex:3: The row is written here\.\nReached from /,
+    /^cache-cleared-on-one-node \(info\): .*\n {2}lib\/shop\/plans\.ex:3: The row is written here\.\n.* has a conflict .*\nReached from /,
   );
   write(cwd, { 'lib/shop/caches.ex': 'defmodule Shop.Caches do\n  def plans(, do: {Cachex, name: :plans\n' });
   assert.match(await why('lib/shop/plan_cache.ex:4'), /not reported\. .*\n {2}lib\/shop\/caches\.ex names the cache and does not parse/);
