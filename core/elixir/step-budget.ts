@@ -48,3 +48,13 @@ export function withSeparateBudget<Answer>(work: () => Answer): Answer {
     if (outer.limit < Number.POSITIVE_INFINITY) ({ taken: stepsTaken, limit: stepLimit } = outer);
   }
 }
+
+/** Like `withSeparateBudget`, but returns undefined if the work exceeds that budget. */
+export function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
+  try {
+    return withSeparateBudget(work);
+  } catch (error) {
+    if (error instanceof OutOfSteps) return undefined;
+    throw error;
+  }
+}

@@ -6,7 +6,7 @@ import type { Sources } from '../analysis/sources/source-file';
 import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
 import { type FileFacts, type FunctionDef, findModule, fullNameOf, functionClauseOf, functionsIn, groupBy, onceFor } from '../elixir/facts';
-import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
+import { unlessTooComplex, withSeparateBudget } from '../elixir/step-budget';
 import { noteCap } from '../incremental/caps';
 import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
@@ -89,15 +89,6 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
       yield* findings;
     }
   };
-}
-
-function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
-  try {
-    return withSeparateBudget(work);
-  } catch (error) {
-    if (error instanceof OutOfSteps) return undefined;
-    throw error;
-  }
 }
 
 /** Returns a lookup for the edits that a finding would have with the wrappers inlined. They are suggestions: `--fix` applies none. */

@@ -7,7 +7,7 @@
 
 import { type FileFacts, onceFor, parentOf, textOf } from '../../elixir/facts';
 import { atomOrTagOf, descendants, type Expr } from '../../elixir/ir';
-import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
+import { unlessTooComplex } from '../../elixir/step-budget';
 import { distinctBy } from '../../text/collections';
 import { lineAt, lineStarts } from '../../text/positions';
 import type { ExprInFile } from '../calls/references';
@@ -22,7 +22,7 @@ import { type BlindSpot, otherWritesOf, type RequestTrace, spotAtHead } from './
 
 /**
  * - `limit`: a check of the updated value itself.
- * - `old amount`: a caller passes the old value itself, as the amount.
+ * - `old amount`: a caller passes the old value itself, such as an amount.
  * - `check`: a check of something else that the request writes. `more checks` is the first of those that are not listed.
  * - `possible check`: a test of stored state, which is not known to be the same.
  * - `write`, `unknown call`: something that may record the request, where no check of it was found.
@@ -95,8 +95,8 @@ export function repeatRisksOf(code: Code, request: RequestTrace, cure: Cure): re
 }
 
 /** Finds `account.balance` in `withdraw(account, account.balance)`. */
-function oldValuesPassedBy(file: FileFacts, site: Expr, { sums, counts }: Cure): readonly RepeatRisk[] {
-  const args = counts && site.kind === 'call' ? site.args : [];
+function oldValuesPassedBy(file: FileFacts, site: Expr, { sums }: Cure): readonly RepeatRisk[] {
+  const args = site.kind === 'call' ? site.args : [];
   const inputs = [...reachedFrom(args, (e) => (e.kind === 'call' && !utilityModules.has(e.module ?? '') ? [] : inputsOf(file, e)))];
   const isOfPassedRow = (e: Expr): boolean =>
     e.kind === 'field' && sums.includes(e.name) && args.some((arg) => sameValue(file, arg, e.subject));
@@ -104,14 +104,8 @@ function oldValuesPassedBy(file: FileFacts, site: Expr, { sums, counts }: Cure):
 }
 
 /** Runs the search for risks. If the request is too large for that, it is itself the risk. */
-export function unlessTooLarge(update: ExprInFile, search: () => readonly RepeatRisk[]): readonly RepeatRisk[] {
-  try {
-    return withSeparateBudget(search);
-  } catch (error) {
-    if (error instanceof OutOfSteps) return [spotAtHead('many callers', update)];
-    throw error;
-  }
-}
+export const unlessTooLarge = (update: ExprInFile, search: () => readonly RepeatRisk[]): readonly RepeatRisk[] =>
+  unlessTooComplex(search) ?? [spotAtHead('many callers', update)];
 
 /** Classifies the checks that precede the update or its callers, and that the edit does not cover. */
 function checksOutside(code: Code, request: RequestTrace, cure: Cure): readonly RepeatRisk[] {

@@ -16,7 +16,7 @@ const twice = 'or a repeated request counts twice.';
 const messages: Readonly<Record<RepeatRisk['kind'], (name: string, protection: Protection) => string>> = {
   limit: (name, protection) => `\`${name}\` is checked before ${protection}. Repeat this check inside, or two requests can both pass it.`,
   'old amount': (name, protection) =>
-    `\`${name}\` is read before ${protection}, and passed on as the amount. Compute the amount inside, ${twice}`,
+    `\`${name}\` is read before ${protection}, and passed on. Read it inside, or the update still uses the old value.`,
   check: (name, protection) => `\`${name}\` is read before ${protection}. Move this check inside, ${twice}`,
   'more checks': (name, protection) =>
     `\`${name}\` is read before ${protection}, and further callers have such checks. Move each inside, ${twice}`,

@@ -12,6 +12,7 @@ import { returnedBy } from '../../../analysis/values/flow/containers';
 import { accessPathOf, everythingButFields, type Selectors, stripPathPrefix, withPath } from '../../../analysis/values/flow/parts';
 import { type FileFacts, type FunctionDef, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
+import { unlessTooComplex } from '../../../elixir/step-budget';
 import { fieldChecksBefore, readsField } from './row-checks';
 
 /** Finds code that may set a wanted field of the struct in memory, which a reload would overwrite. */
@@ -55,9 +56,9 @@ function findInHistory(code: Code, rows: readonly ExprInFile[], matches: (step: 
   const keyOf = ([e, file]: ExprInFile): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
   for (const [e, file] of reached.values()) {
-    const { sources, isPartial } = rowModificationFlow.into(file, baseOf(e) ?? e, code, [everythingButFields]);
-    if (isPartial) return [e, file];
-    for (const { found, at } of sources) {
+    const trace = unlessTooComplex(() => rowModificationFlow.into(file, baseOf(e) ?? e, code, [everythingButFields]));
+    if (!trace || trace.isPartial) return [e, file];
+    for (const { found, at } of trace.sources) {
       const home = at.path === file.path ? file : code.factsAt(at.path);
       const source = home?.byId[found];
       if (!home || !source) continue;

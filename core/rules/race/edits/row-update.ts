@@ -20,12 +20,13 @@ import { callerCheckOf, fieldSetInMemory } from '../analysis/row-history';
 import { type FieldUpdate, fieldUpdates, isCountingEdit, mapUpdates } from '../analysis/row-updates';
 import { otherColumnsOf, type RowSum, soundCuresOf } from '../analysis/sound-cures';
 import { schemaOfRow } from './ecto-query';
+import type { RowLock } from './lock-context';
 import { reloadHarmsOf, usesQueryPrefixes } from './locking/reload';
 import { scopeAround } from './locking/scope';
 import { isValidatedDebit } from './locking/validated-debit';
 import { relyingOnEcto } from './repo-functions';
 import { rowIncrementSuggestions } from './row-increment';
-import { bestRowLockOf, type RowLock, rowLocksOf } from './row-lock';
+import { bestRowLockOf, rowLocksOf } from './row-lock';
 import type { RowWrite } from './row-reload';
 
 interface RowRace {

@@ -55,6 +55,11 @@ function callsImpureForeignCode(scene: EditScope, file: FileFacts, call: Call, s
   );
 }
 
+/** Whether the call runs anything that is not known to only compute, log or use the database. */
+export const hasUnseenEffect = (scene: EditScope, file: FileFacts, call: Call): boolean =>
+  calledName(call) !== 'IO.inspect' &&
+  runOf(scene.project.code, [[call, file]], () => false).effects.some(({ kind }) => kind === 'unknown' || kind === 'broadcasts');
+
 const innermostOf = (calls: readonly Call[]): readonly Call[] =>
   calls.filter((call) => !calls.some((other) => other !== call && contains(call.range, other.range)));
 
@@ -69,9 +74,10 @@ function effectsBehind(scene: EditScope, file: FileFacts, call: Call, hops = 3):
     : [{ file, e: call }];
 }
 
-const review = ({ file, e }: ExprSite, consequence: string): Conflict => ({
+const review = ({ file, e }: ExprSite, consequence: string, remainsAs?: string): Conflict => ({
   ...conflictAt(file, e, `\`${shortNameOf(file, e)}\` ${consequence}`),
   needsReview: true,
+  ...(remainsAs && { remainsAs }),
 });
 
 /** `update` is the last write under the lock. */
@@ -88,21 +94,30 @@ export function transactionConflictsOf(scene: EditScope, file: FileFacts, update
       held.filter(({ kind }) => kind !== 'call'),
     ),
   ].find(Boolean);
-  const isUnseen = (call: Call): boolean =>
-    calledName(call) !== 'IO.inspect' &&
-    runOf(scene.project.code, [[call, file]], () => false).effects.some(({ kind }) => kind === 'unknown');
   const acts = (call: Call): boolean =>
-    actsOutsideDatabase(scene, file, call) || (mustFollowCommit(scene, file, update, call) && isUnseen(call));
+    actsOutsideDatabase(scene, file, call) || (mustFollowCommit(scene, file, update, call) && hasUnseenEffect(scene, file, call));
   const early = innermostOf(movesEffect ? calls.filter(acts) : []).filter((call) => call !== slow?.e);
   const risks = value && clause && risksOf(scene, [{ file, clause, held, moved: held.filter((e) => !transactionAround(file, e)) }]);
   const waiting = early.length > 0 || slow ? undefined : risks?.slow[0];
   return [
     ...(slow
-      ? [review(slow, 'can be slow, and would run while the row is locked. Move the slow work before the lock, or after the commit.')]
+      ? [
+          review(
+            slow,
+            'can be slow, and would run while the row is locked. Move the slow work before the lock, or after the commit.',
+            'effect-in-transaction',
+          ),
+        ]
       : []),
     ...early
       .flatMap((call) => effectsBehind(scene, file, call))
-      .map((site) => review(site, 'would run before the commit. If it acts outside the database, move it after the transaction.')),
+      .map((site) =>
+        review(
+          site,
+          'would run before the commit. If it acts outside the database, move it after the transaction.',
+          /broadcast|notify|[cC]ache/.test(calledName(site.e)) ? 'told-before-commit' : 'effect-in-transaction',
+        ),
+      ),
     ...(waiting
       ? [review(waiting, 'would run in the transaction. Move it out if it can take long, or if another process then reads the row.')]
       : []),

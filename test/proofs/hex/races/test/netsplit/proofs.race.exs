@@ -3,7 +3,7 @@ version 1
 # Each setup also matches what calls return one after another, so that an edit which does nothing fails it.
 
 alias Proofs.{Account, Accounts, Lock, Locker, Lockers, Order, Orders, Part, Parts}
-alias Proofs.{Plan, Plans, Repo, Tags, Wallet}
+alias Proofs.{Plan, Plans, Prize, Prizes, Profile, Profiles, Purse, Purses, Repo, Tags, Wallet}
 
 race "repo-read-modify-write" do
   setup do
@@ -23,6 +23,38 @@ race "repo-read-modify-write.guarded" do
   end
 
   a Parts.take(id, 1)
+end
+
+race "repo-read-modify-write.transfer" do
+  setup do
+    [one, other] = for _ <- 1..2, do: Repo.insert!(%Purse{coins: 10}).id
+    [{:ok, :done}, {:error, :too_few}] = for _ <- 1..2, do: Purses.transfer(one, other, 6)
+    [4, 16] = for id <- [one, other], do: Repo.get!(Purse, id).coins
+  end
+
+  a Purses.transfer(one, other, 1)
+  b Purses.transfer(other, one, 2)
+end
+
+race "repo-read-modify-write.map" do
+  setup do
+    %{id: id} = Repo.insert!(%Profile{settings: %{}})
+    :ok = Profiles.put_setting(Repo.get!(Profile, id), "theme", "dark")
+    %{settings: %{"theme" => "dark"}} = Repo.get!(Profile, id)
+  end
+
+  a Profiles.put_setting(Repo.get!(Profile, id), "language", "de")
+  b Profiles.put_setting(Repo.get!(Profile, id), "zone", "UTC")
+end
+
+race "repo-read-modify-write.multi" do
+  setup do
+    Repo.insert!(%Prize{code: "mug", stock: 5})
+    :ok = Prizes.draw("mug")
+    %{stock: 4} = Repo.get!(Prize, "mug")
+  end
+
+  a Prizes.draw("mug")
 end
 
 race "repo-check-then-update" do

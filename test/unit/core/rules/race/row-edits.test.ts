@@ -1,0 +1,186 @@
+/** The edit of a lost update in a row, in the shapes that real code has: its code, its conflicts, or why there is none. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { orderedConflicts } from '../../../../../core/lint/conflicts';
+import { lint } from '../../../../../core/lint/linter';
+import type { NoEditReason } from '../../../../../core/lint/rule';
+import { outcomeOfSuggestion, refusalText, suggestionContextOf } from '../../../../support/suggestions';
+
+const module = (name: string, body: string) => `defmodule Shop.${name} do\n${body}\nend\n`;
+
+const project = {
+  'mix.exs': module('MixProject', 'def project, do: [app: :shop, deps: [{:ecto, "~> 3.13"}]]'),
+  'lib/repo.ex': module('Repo', 'use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres'),
+  'lib/wallet.ex': module(
+    'Wallet',
+    'use Ecto.Schema\nschema "wallets" do\nfield :balance, :integer\nfield :tags, :map\nfield :state, :string\nend',
+  ),
+  'lib/seat.ex': module(
+    'Seat',
+    'use Ecto.Schema\n@primary_key false\nschema "seats" do\nfield :hall, :id, primary_key: true\nfield :row, :id, primary_key: true\nfield :stock, :integer\nend',
+  ),
+};
+
+function findingsIn(text: string, more: Record<string, string>) {
+  const setting = suggestionContextOf({ project: { ...project, ...more } }, text);
+  const file = setting.options.context.project?.sources.at(setting.path)?.facts() ?? assert.fail();
+  return { setting, findings: lint(file, setting.options).findings.filter(({ rule }) => rule.id === 'repo-read-modify-write') };
+}
+
+/** The first edit of the first finding, which must pass the gate and clear it. Remarks are given as `line: message`. */
+function editOf(functions: string, more: Record<string, string> = {}) {
+  const text = module('Bank', `import Ecto.Changeset\nalias Ecto.Multi\nalias Shop.{Repo, Wallet}\n${functions}`);
+  const { setting, findings } = findingsIn(text, more);
+  const finding = findings[0] ?? assert.fail(`no finding in\n${functions}`);
+  const shown = ({ message, range, path = setting.path }: NoEditReason): string => {
+    const source = more[path] ?? text;
+    return range
+      ? `${source
+          .slice(source.lastIndexOf('\n', range.start) + 1)
+          .split('\n')[0]
+          ?.trim()}: ${message}`
+      : message;
+  };
+  const [suggestion] = finding.suggestions?.() ?? [];
+  if (!suggestion) return { code: '', conflicts: [], reason: shown(finding.whyNoEdit?.() ?? assert.fail('no reason')) };
+  const outcome = outcomeOfSuggestion(suggestion, setting);
+  const code = 'files' in outcome ? (outcome.files[setting.path] ?? '') : assert.fail(refusalText(outcome));
+  assert.ok(findingsIn(code, more).findings.length < findings.length, code);
+  return { code, conflicts: orderedConflicts(suggestion.conflicts ?? [], setting.path).map(shown), reason: '' };
+}
+
+function assertEdit(functions: string, code: RegExp, conflicts: readonly RegExp[], more: Record<string, string> = {}): void {
+  const edit = editOf(functions, more);
+  assert.match(edit.code, code, `${edit.reason}${edit.code}`);
+  assert.equal(edit.conflicts.length, conflicts.length, edit.conflicts.join('\n'));
+  for (const [at, conflict] of conflicts.entries()) assert.match(edit.conflicts[at] ?? '', conflict);
+}
+
+const move = (row: string, sign: string) => `Repo.update!(change(${row}, balance: ${row}.balance ${sign} n))`;
+const credit = `def credit(%Wallet{} = wallet, n) do\nRepo.update(cast(wallet, %{balance: wallet.balance + n}, [:balance]))\nend`;
+
+test('a transfer locks both rows before its check, and its one edit clears both findings', () => {
+  const body = `if from.balance < n, do: Repo.rollback(:poor)\n${move('from', '-')}\n${move('to', '+')}`;
+  const functions = `def pay(from, to, n) do\nRepo.transaction(fn ->\n${body}\nend)\nend`;
+  assertEdit(functions, /\[from, to\] = lock_rows!\(\[from, to\], \[:balance\]\)\s+if from\.balance/, []);
+  assert.deepEqual(findingsIn(editOf(functions).code, {}).findings, []);
+});
+
+test('a second row that is read only after the first update is a conflict, and the first is locked alone', () => {
+  const body = `from = Repo.get!(Wallet, a)\n${move('from', '-')}\nto = Repo.get!(Wallet, b)\n${move('to', '+')}\n{from, to}`;
+  const { code, conflicts } = editOf(`def pay(a, b, n) do\nRepo.transaction(fn ->\n${body}\nend)\nend`);
+  assert.doesNotMatch(code, /lock_rows!/);
+  assert.ok(
+    conflicts.some((each) => /^Repo\.update!\(change\(to.*opposite transfers can deadlock/.test(each)),
+    conflicts.join('\n'),
+  );
+});
+
+test('putting a key needs no check for a repetition, but counting in a map does', () => {
+  const tagging = (edit: string) =>
+    `def tag(wallet, key) do\nRepo.update!(change(wallet, tags: ${edit}))\nRepo.delete_all(Shop.Draft)\nend`;
+  assertEdit(tagging('Map.put(wallet.tags, key, true)'), /lock_row!\(wallet, \[:tags\]\)/, []);
+  for (const edit of ['Map.update(wallet.tags, key, 1, &(&1 + 1))', 'Map.put(wallet.tags, key, wallet.tags[key] + 1)'])
+    assertEdit(tagging(edit), /lock_row!/, [/^Repo\.delete_all.*may record/]);
+});
+
+test('a step of a Multi reloads its row itself, also an association', () => {
+  const changeset = (row: string) => `change(${row}, balance: ${row}.balance + n)`;
+  assertEdit(
+    `def add(multi, order, n), do: Multi.update(multi, :wallet, ${changeset('order.wallet')})`,
+    /fn _changes ->\s+wallet = lock_row!\(order\.wallet, \[:balance\]\)\s+change\(wallet, balance: wallet\.balance \+ n\)/,
+    [],
+  );
+  assertEdit(
+    `def add(multi, n) do\nmulti\n|> Multi.one(:w, Wallet)\n|> Multi.update(:wallet, fn %{w: w} ->\n${changeset('w')}\nend)\nend`,
+    /fn %\{w: w\} ->\s+w = lock_row!\(w, \[:balance\]\)/,
+    [],
+  );
+});
+
+test("a step's changeset is validated after the earlier steps, so their effects are conflicts", () => {
+  const { conflicts } = editOf(`def add(multi, wallet, n) do
+    multi
+    |> Multi.run(:charge, fn _, _ -> Cards.charge(n) end)
+    |> Multi.update(:wallet, change(wallet, balance: wallet.balance + n))
+  end`);
+  assert.ok(
+    conflicts.some((each) => /`Cards\.charge` would now run before the changeset is validated/.test(each)),
+    conflicts.join('\n'),
+  );
+});
+
+test('a Multi that other code runs gets no lock outside its steps', () => {
+  const { reason } = editOf(`def add(multi, wallet, n) do
+    sum = wallet.balance + n
+    Multi.update(multi, :wallet, change(wallet, balance: sum))
+  end`);
+  assert.match(reason, /^Multi\.update.*only builds an `Ecto\.Multi`/);
+});
+
+test('a row that a `with` binds is reloaded in a step of its own, and one that may be nil is skipped', () => {
+  const find = 'defp find(id) do\nwallet = Repo.get(Wallet, id)\nif wallet && wallet.state, do: wallet\nend';
+  const update = 'Repo.update(cast(wallet, %{balance: wallet.balance + n}, [:balance]))';
+  assert.match(
+    editOf(`def add(id, n) do\nwith %Wallet{} = wallet <- find(id),\n{:ok, saved} <- ${update} do\nsaved\nend\nend\n${find}`).code,
+    /<- find\(id\),\s+wallet = lock_row!\(wallet, \[:balance\]\),/,
+  );
+  assert.match(
+    editOf(`def add(wallet, n) do\nif wallet && wallet.balance < 9 do\n${update}\nend\nend`).code,
+    /wallet = wallet && lock_row!/,
+  );
+});
+
+test('a composite key is asked from the struct', () => {
+  assertEdit(
+    'def take(seat) do\nRepo.update(cast(seat, %{stock: seat.stock - 1}, [:stock]))\nend',
+    /Repo\.get_by!\(query, Ecto\.primary_key!\(row\)/,
+    [],
+  );
+});
+
+test('a check of what the request writes is named, and an unrelated check is not', () => {
+  const caller = (test: string) =>
+    module(
+      'Hook',
+      `def pay(wallet, order) do\nif ${test} do\nShop.Bank.credit(wallet, 5)\n${mark}\nend\nend\ndefp open?(order), do: order.state == "open"`,
+    );
+  const mark = 'Shop.Repo.update!(Ecto.Changeset.change(order, state: "paid"))';
+  const conflictWith = (test: string, conflict: RegExp) => assertEdit(credit, /lock_row!/, [conflict], { 'lib/hook.ex': caller(test) });
+  conflictWith('order.state == "open"', /^if order\.state.*`state` is read before the lock\. Move this check inside/);
+  conflictWith('open?(order)', /^if open\?.*`open\?` is read before the lock\. Move/);
+  conflictWith('wallet.balance < 100', /^if wallet\.balance.*two requests can both pass it/);
+  conflictWith('order.total > 0', /^Shop\.Repo\.update!.*may record that the update was made/);
+});
+
+test('the old value is a conflict where a caller passes it on, or where it is stored beside the update', () => {
+  const doubling = module('Hook', 'def double(wallet), do: Shop.Bank.credit(wallet, wallet.balance)');
+  assertEdit(credit, /lock_row!/, [/^def double.*passed on/], { 'lib/hook.ex': doubling });
+  const { conflicts } = editOf(`def add(multi, wallet, n) do
+    multi
+    |> Multi.insert(:line, %Shop.Line{after: wallet.balance + n})
+    |> Multi.update(:wallet, change(wallet, balance: wallet.balance + n))
+  end`);
+  assert.ok(
+    conflicts.some((each) => /Multi\.insert.*from the struct that is not reloaded/.test(each)),
+    conflicts.join('\n'),
+  );
+});
+
+test("a template's name is no hidden caller of the action", () => {
+  const controller = (call: string) => ({
+    'lib/page.ex': module('Page', `def show(conn, %{"wallet" => wallet}) do\nShop.Bank.credit(wallet, 1)\n${call}\nend`),
+  });
+  assertEdit(credit, /lock_row!/, [], controller('render(conn, :show, wallet: wallet)'));
+  assertEdit(credit, /lock_row!/, [/This may call `show`/], controller('{conn.private.module, :show, [wallet]}'));
+});
+
+test('each obstacle is named at its line', () => {
+  const update = 'Repo.update(cast(wallet, %{balance: balance + n}, [:balance]))';
+  assert.match(
+    editOf(`def add(%Wallet{balance: balance} = wallet, n) do\n${update}\nend`).reason,
+    /^def add.*takes `balance` from the struct/,
+  );
+  const sqlite = { 'lib/repo.ex': project['lib/repo.ex'].replace('Postgres', 'SQLite3') };
+  assert.match(editOf(credit, sqlite).reason, /^SQLite has no row locks/);
+});
