@@ -11,15 +11,19 @@ const knownCalls = anyOf(
   // Computations, clocks and random values.
   ':(lists|maps|math|queue|array|binary|string|unicode|re|sets|ordsets|orddict|gb_sets|gb_trees|proplists|calendar|rand|crypto).*',
   '(Bitwise|Calendar|Duration|Exception|JSON|Macro|Version|Ecto.(UUID|Multi|Enum)|Gettext|Timex|Money|Phoenix.HTML).*',
-  ':erlang.(phash2|*_to_binary|binary_to_(term|integer|float)|system_time|unique_integer|timestamp)|:os.(system_time|timestamp)',
+  ':erlang.(phash2|*_to_binary|binary_to_(term|integer|float|list)|byte_size|system_time|unique_integer|timestamp)|:os.(system_time|timestamp)',
   'System.(system_time|os_time|unique_integer|convert_time_unit)|:timer.(seconds|minutes|hours|tc)|:io_lib.format|:logger.*',
-  'Enum.random|Application.app_dir|:code.priv_dir|(|d|n|dn)gettext',
+  'Enum.random|Application.app_dir|:code.priv_dir|(|d|n|dn)gettext|match\\?|function_exported\\?|Code.ensure_(loaded|compiled)*',
+  ':zlib.((un)?(compress|zip)|g(un)?zip)|(EEx|CSV|NimbleCSV|CBOR|Msgpax|Poison|YamlElixir|Earmark|MDEx|Floki|HtmlSanitizeEx|Bcrypt|Argon2).*',
   // The process itself, its tasks, and signals, which reach any node. `alive?` and `info` need a local pid.
-  'Process.(get|put|delete|flag|sleep|monitor|demonitor|link|unlink|exit|(cancel|read)_timer|alive\\?|info)|:erlang.(cancel|read)_timer',
-  ':timer.(sleep|cancel|apply_(after|interval))|Task.*|Kernel.spawn*|(GenServer|GenStateMachine|:gen_statem).reply|GenServer.State.*',
+  'Process.(get|put|delete|flag|sleep|monitor|demonitor|link|unlink|exit|(cancel|read)_timer|alive\\?|info|set_label)',
+  ':erlang.((cancel|read)_timer|is_process_alive|process_info|process_flag|garbage_collect|monitor|demonitor|make_ref|self)',
+  ':timer.(sleep|cancel|apply_(after|interval))|Kernel.spawn*|(GenServer|GenStateMachine|:gen_statem).reply|GenServer.State.*',
+  'Task.(start|async|await|yield|shutdown|ignore)*|Task.Supervisor.(start|async)*',
   // What covers the cluster, or is outside it.
   'Phoenix.(PubSub|Endpoint|Channel.Server).(broadcast(|_from)!?|unsubscribe)',
-  '(Redix|OAuth2|Swoosh|Tesla|Finch).*',
+  ':e?rpc.*|:global.*',
+  '(Redix|ExAws|OAuth2|Swoosh|Tesla|Finch).*',
 );
 
 export function isSameOnAnyNode(calls: string): boolean {
@@ -31,12 +35,37 @@ export function isSameOnAnyNode(calls: string): boolean {
   );
 }
 
+/** The library calls whose result is plain data, even if they read something local or get a function or a handle. */
+export const plainResults = anyOf(
+  '(String|Integer|Float|Atom|Base|Path|URI|Date|Time|DateTime|NaiveDateTime|Jason|JSON|Poison|Decimal|Gettext|Bcrypt|Argon2).*',
+  'Regex.(run|scan|replace|split|match\\?|named_captures|escape|source)|Enum.(join|map_join|sum)|Kernel.(inspect|to_string|byte_size|is_*)',
+  'File.(read|stat|ls|exists)*|IO.(read|binread|iodata_to_binary)|:ets.(member|info)|Process.(read_timer|alive\\?)',
+);
+
+/** The library calls that return what was stored, configured or received. */
+export const storedResults = anyOf(
+  '(Application|System).(get|fetch|compile)_env*|:ets.(lookup|match|select|tab2list|take|fold)*|:persistent_term.get|Process.get',
+  '(GenServer|GenStateMachine|:gen_server|:gen_statem).(call|cast|whereis|start*)|Agent.(get|start*)|Registry.(lookup|select|match|keys|values)',
+  '(Dynamic)?Supervisor.(start_child|which_children)|Cachex.(get|fetch)*|(Phoenix|Plug|Ecto|Guardian|Pow|Ueberauth).*',
+);
+
+/** The results of these work only on their node, or hold a function, although the calls themselves do the same everywhere. */
+export const localHandles = anyOf(
+  'Regex.(re)?compile!?|:re.compile|:binary.compile_pattern|:crypto.*_init|:rand.seed*|Stream.*|IO.(bin)?stream|Function.*',
+);
+
+/** What each node counts for itself. */
+export const localCounts = anyOf(
+  '(System|:erlang).(unique_integer|monotonic_time)|:ets.(update_counter|info)|:(counters|atomics).(get|add_get|sub_get)',
+  'Agent.get_and_update|Registry.count*|(Dynamic)?Supervisor.count_children|:erlang.pid_to_list',
+);
+
 /** The listings of all nodes that show a change of their own node at once, and that of another node later. */
 export const laggingCalls = /(?:Presence|Tracker)\.(?:list|get_by_key)$|^:pg\.get_members$/;
 
 /** What a page or a controller does for its own user. A name without a module comes from its `use`. */
 export const pageCalls =
-  /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel|Token)\.|Presence\.(?:un)?track$|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env|^:telemetry\./;
+  /^[^.]+$|^Phoenix\.(?:LiveView|Controller|Channel|Token)\.|Presence\.(?:un)?track$|\.subscribe$|^(?:Application|System)\.(?:get|fetch)_env|^:telemetry\.|Router\.Helpers\.|^Routes\./;
 
 export const repoModule = 'Ecto.Repo';
 

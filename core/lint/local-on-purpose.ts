@@ -37,6 +37,13 @@ export function localStoreCommentAt(
   return all.find((each) => (each.path === path && each.starts.includes(range.start)) || each.stores.includes(name));
 }
 
+/** Whether a comment turns the rule off at the place, or says that the store is meant to be local. */
+export function isLocalOnPurpose(code: Code, place: Place, rule: string, store: string): boolean {
+  const file = code.factsAt(place.path);
+  const comments = file ? parseDirectives(file).filter(({ covers }) => covers(place.range.start)) : [];
+  return comments.some(({ rules }) => rules.some(({ id }) => id === rule)) || localStoreCommentAt(code, place, store) !== undefined;
+}
+
 function localStoreCommentsIn(file: FileFacts): readonly LocalStoreComment[] {
   const startOf = (e: Expr) => (e.kind === 'call' ? e.callee : e.range).start;
   return parseDirectives(file)

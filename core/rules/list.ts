@@ -24,6 +24,7 @@ export { default as partisanUnknownConfig } from './configuration/partisan-unkno
 export { default as releaseCookieMismatch } from './configuration/release-cookie-mismatch';
 export { default as releaseDefaultNotSet } from './configuration/release-default-not-set';
 export { default as releaseWithShortNames } from './configuration/release-with-short-names';
+export { default as roomAssumesOneNode } from './configuration/room-assumes-one-node';
 export { default as schedulerRunsOnEveryNode } from './configuration/scheduler-runs-on-every-node';
 export { default as sessionOnOneNode } from './configuration/session-on-one-node';
 export { default as shutdownSignalLost } from './configuration/shutdown-signal-lost';

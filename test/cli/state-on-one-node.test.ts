@@ -88,14 +88,27 @@ test('--fix leaves the edit alone, and --apply-suggestion applies it with its ca
   await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
   assert.equal(read(cwd, 'lib/game.ex'), project['lib/game.ex']);
   const { stderr } = await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd });
-  assert.match(stderr, /is not restarted.*one of two copies is killed.*wait to start.*decide --kind entity/);
-  assert.match(read(cwd, 'lib/game.ex'), /\{:via, :global, /);
-  assert.doesNotMatch(read(cwd, 'lib/app.ex'), /Registry/);
+  assert.match(stderr, /runs once among connected nodes.*decide --kind entity/);
+  assert.match(read(cwd, 'lib/game.ex'), /\{:via, App\.ClusterRegistry, /);
+  assert.match(read(cwd, 'lib/app/cluster_registry.ex'), /^defmodule App\.ClusterRegistry do/);
+  assert.deepEqual(JSON.parse((await netsplit(check, { cwd })).stdout).findings, []);
+});
+
+test('a conflict outlasts its acceptance, also in the cache, until its quick fix is applied', async (t) => {
+  const stats = 'defmodule Stats do\n  def games, do: Registry.count(Names)\nend\n';
+  const [cwd, env] = [directory(t, { ...project, 'lib/stats.ex': stats }), { XDG_CACHE_HOME: directory(t, {}) }];
+  const places = async () =>
+    JSON.parse((await asProcess(check, { cwd, env })).stdout).findings.map((each: Reported) => `${each.rule} ${lineOf(each)}`);
+  assert.deepEqual(await places(), ['state-on-one-node lib/game.ex:5']);
+  await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5', '--accept-conflicts'], { cwd });
+  assert.deepEqual(await places(), ['room-assumes-one-node lib/stats.ex:2']);
+  await netsplit(['check', '--apply-suggestion', 'lib/stats.ex:2'], { cwd });
+  assert.match(read(cwd, 'lib/stats.ex'), /App\.ClusterRegistry\.count\(Names\)/);
+  assert.deepEqual(await places(), []);
 });
 
 test('the edit adds no sign of a cluster, which would turn information into warnings', async (t) => {
   const client = `def up?(id), do: Enum.any?(Registry.lookup(Names, id), fn {pid, _} -> Process.alive?(pid) end)
-  def size, do: Registry.count(Names)
   def start_link`;
   const cwd = directory(t, {
     ...project,
@@ -103,8 +116,8 @@ test('the edit adds no sign of a cluster, which would turn information into warn
     'lib/game.ex': server('Game').replace('def start_link', client) + server('Chat').replace('{Names,', '{Chats,'),
     'lib/page.ex': page('{Game.open(id), Chat.open(id)}', '{Game.add(id, item), Chat.add(id, item)}'),
   });
-  await netsplit(['check', '--apply-suggestion', 'lib/game.ex:7'], { cwd });
-  assert.match(read(cwd, 'lib/game.ex'), /:global\.whereis_name.*:rpc\.call.*:global\.registered_names/s);
+  await netsplit(['check', '--apply-suggestion', 'lib/game.ex:6'], { cwd });
+  assert.match(read(cwd, 'lib/game.ex'), /ClusterRegistry\.lookup.*ClusterRegistry\.alive\?/s);
   const { stdout } = await netsplit(check, { cwd });
   assert.deepEqual(
     JSON.parse(stdout).findings.map(({ rule, severity }: Reported & { severity: string }) => `${severity} ${rule}`),
@@ -112,25 +125,14 @@ test('the edit adds no sign of a cluster, which would turn information into warn
   );
 });
 
-test('--why and --apply-suggestion say why the gate refuses the edit', async (t) => {
-  const game = server('Game').replace('[item | items]', '[item | Enum.filter(items, &Process.alive?/1)]');
-  const cwd = directory(t, { ...project, 'lib/game.ex': game, '.netsplit.json': '{"rules": {"rpc-in-loop": "warning"}}' });
-  const reason = /is not offered: it brings a finding of `rpc-in-loop`/;
-  assert.match((await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd })).stdout, reason);
-  assert.match((await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd })).stderr, reason);
-});
-
-test('a template file that uses the registry prevents the edit, also from the cache, and the command names its line', async (t) => {
+test('a template file that uses the registry is a conflict, also from the cache', async (t) => {
   const [cwd, env] = [directory(t, project), { XDG_CACHE_HOME: directory(t, {}) }];
-  const suggestionsWith = async (template: string) => {
+  const conflictsWith = async (template: string) => {
     write(cwd, { 'lib/page.html.heex': template });
-    return (await asProcess(check, { cwd, env })).stdout.includes('Register it once in the cluster');
+    return JSON.parse((await asProcess(check, { cwd, env })).stdout).findings[0].suggestionsWithConflicts?.[0]?.conflicts.map(lineOf);
   };
-  assert.equal(await suggestionsWith('<h1>Games</h1>\n'), true);
-  assert.equal(await suggestionsWith('<h1>Games</h1>\n{Registry.count(Names)}\n'), false);
-  const reason = /because of lib\/page\.html\.heex:2: The edit cannot change a template/;
-  assert.match((await netsplit(['check', '--why', 'lib/game.ex:5'], { cwd })).stdout, reason);
-  assert.match((await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd })).stderr, reason);
+  assert.equal(await conflictsWith('<h1>Games</h1>\n'), undefined);
+  assert.deepEqual(await conflictsWith('<h1>Games</h1>\n{Registry.count(Names)}\n'), ['lib/page.html.heex:2']);
 });
 
 test('the report has the command of the drill, also for information that gets only one line', async (t) => {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { MarkupContent } from 'vscode-languageserver/node';
 import { directory, mix } from '../cli/netsplit';
-import { type Editor, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { type Editor, pullCapabilities, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { fixedElection, wonByHalf } from './texts';
 import { type Transport, worker } from './transports';
@@ -114,27 +114,36 @@ test('a column past the end of a line means the end of that line, in hovers and 
 });
 
 test('a hover says why the gate refuses a fix', async (t) => {
-  const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8');
-  const folder = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms, '.netsplit.json': '{"rules": {"rpc-in-loop": "warning"}}' });
+  // The edit would change a line that a comment keeps as it is.
+  const comment = '# netsplit:disable-for-next-line registry-check-then-act -- rare\n    ';
+  const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8').replace('case Registry.lookup', `${comment}$&`);
+  const folder = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms });
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'open' } });
   const uri = uriOf(folder, 'lib/rooms.ex');
   await editor.open(uri, rooms);
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   assert.match(
     (await hoverOn(editor, uri, 'via(id))'))?.value ?? '',
-    /"Register it once in the cluster" is not offered: it .*`rpc-in-loop`/,
+    /"Register it once in the cluster" is not offered: it .*`unused-suppression`/,
   );
 });
 
 test('a hover names the line that prevents a fix, and offers the fix once that line is gone', async (t) => {
   const rooms = readFileSync('test/elixir/rooms/rooms.ex', 'utf8');
-  const stats = 'defmodule Stats do\n  def all, do: Registry.match(Rooms.Names, 1, :_)\nend\n';
+  const stats = 'defmodule Stats do\n  def lobby, do: Supervisor.start_link([{Rooms.Room, :lobby}], strategy: :one_for_one)\nend\n';
   const folder = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms, 'lib/stats.ex': stats });
-  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'open' } });
+  const workspaceEdit = { documentChanges: true, resourceOperations: ['create' as const] };
+  const capabilities = { ...pullCapabilities, workspace: { ...pullCapabilities.workspace, workspaceEdit } };
+  const editor = await startEditor(t, inMemory, {
+    capabilities,
+    initializationOptions: { previewsConflicts: true },
+    folders: [uriOf(folder)],
+    settings: { workspaceDiagnostics: 'open' },
+  });
   const uri = uriOf(folder, 'lib/rooms.ex');
   await editor.open(uri, rooms);
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
-  assert.match((await hoverOn(editor, uri, 'via(id))'))?.value ?? '', /no quick fix because of `lib\/stats\.ex:2`: `:global` has no/);
+  assert.match((await hoverOn(editor, uri, 'via(id))'))?.value ?? '', /no quick fix because of `lib\/stats\.ex:2`: A plain `Supervisor`/);
   await editor.open(uriOf(folder, 'lib/stats.ex'), '');
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   assert.match((await hoverOn(editor, uri, 'via(id))'))?.value ?? '', /Fix: Register it once in the cluster/);

@@ -34,12 +34,16 @@ export function editsOf(rule: Rule, example: RuleTestCase, rules: readonly Rule[
   const [first] = own;
   if (!first) return {};
   const edits = own.flatMap(({ fix }) => fix?.edits ?? []);
-  const results = resultsOfSuggestions(first, example, bad).map(({ files }) => files);
+  const results = resultsOfSuggestions(first, example, bad).map(({ files }) => withoutNewFiles(example, files));
   return {
     ...(example.good !== undefined && own.every(({ fix }) => fix) && !hasOverlap(edits) && { good: applyEdits(bad, edits) }),
     ...(example.suggested && { suggested: results }),
   };
 }
+
+/** A page leaves out a file that the edit creates, which may be long. */
+const withoutNewFiles = ({ file, path, project = {} }: RuleTestCase, files: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(files).filter(([name]) => !file.includes('docs/rules/') || name === path || name in project));
 
 const hasOverlap = (edits: readonly TextEdit[]): boolean =>
   edits.some((edit, i) => edits.slice(i + 1).some((other) => editsConflict(edit, other)));
@@ -387,7 +391,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
       const expected = example.suggested.map((files) =>
         Object.fromEntries(Object.entries(files).map(([name, text]) => [name, name === path ? lineBreaks(text) : text])),
       );
-      const [got, wanted] = [shown(results.map(({ files }) => files)), shown(expected)];
+      const [got, wanted] = [shown(results.map(({ files }) => withoutNewFiles(example, files))), shown(expected)];
       if (got !== wanted) {
         yield `the suggestions do not give “Suggested”. If they are right: npm run cases -- ${rule.id} --update\nGot:\n${got}\nExpected:\n${wanted}`;
         return;

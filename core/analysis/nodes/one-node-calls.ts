@@ -1,14 +1,16 @@
 /** Calls of the distribution modules that are no sign of a cluster. */
 
-import { type FileFacts, parentOf } from '../../elixir/facts';
+import { type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, calledName, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { isLocalLock } from '../values/lock-arguments';
+import { isClusterRegistry } from './cluster-registry';
 
 /**
  * Whether the call is a local lock, or only reads what one node has too: the `:global` names of the form `{scope, key}`, or whether a pid
- * is alive. *Register it once in the cluster* writes these reads before anything connects the nodes.
+ * is alive. A cluster registry's calls count too, since a project may get that module before anything connects its nodes.
  */
 export function worksOnOneNode(file: FileFacts, call: Call): boolean {
+  if (isClusterRegistry(file, moduleOf(file, call))) return true;
   const [first, module, name] = call.args;
   switch (calledName(call)) {
     case ':global.registered_names': {

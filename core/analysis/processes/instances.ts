@@ -5,6 +5,7 @@ import { type Call, descendants, type Expr, isAlias, isAtom } from '../../elixir
 import { clusterRegistryModules, modulesWithEffect, restartsOnOtherNode, singletonModules } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { stepsIn } from '../calls/call-graph';
+import { hasClusterRegistryName } from '../nodes/cluster-registry';
 import { lastPart } from '../sources/project-sources';
 import { perModule } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
@@ -78,7 +79,9 @@ function instancesForName(file: FileFacts, given: Expr): InstanceScope | undefin
   if (!isAtom(tag, 'via') || !second || !third) return undefined;
   const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
   if (registry === 'Registry') return instancesForKey(file, third, 'node');
-  return clusterRegistryModules.includes(registry) ? instancesForKey(file, third, 'cluster') : undefined;
+  return clusterRegistryModules.includes(registry) || hasClusterRegistryName(registry)
+    ? instancesForKey(file, third, 'cluster')
+    : undefined;
 }
 
 function instancesForKey(file: FileFacts, key: Expr, per: InstanceScope['per']): InstanceScope {

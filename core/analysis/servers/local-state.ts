@@ -16,15 +16,20 @@ import {
   placeOf,
   stepAt,
 } from '../calls/call-graph';
+import { hasClusterRegistryName } from '../nodes/cluster-registry';
 import { instancesOf } from '../processes/instances';
 import { clauseKeyOf } from '../solver/call-paths';
 import { type Code, onceForName } from '../summaries/project-code';
 import { type KeyOrigin, keyOriginsOf, namesOf, type PlacedName, registryCallsOf } from './process-names';
 import { routingOf, type ServerUses } from './routing';
 import { type RequestPath, requestsReaching, sendsTo, startsOf, targetsOfSend } from './server-calls';
-import { requestHandlersOf, type Server } from './servers';
+import { messageHandlersOf, requestHandlersOf, type Server, startingFunctionsOf } from './servers';
+import { subscriptionOf } from './subscriptions';
 
-/** A server with a local name that has a key, whose state a request changes. A request starts it, or a broadcast follows, or both. */
+/**
+ * A server with a local name that has a key, or one in a cluster registry, whose state a request changes.
+ * A request starts it, or a broadcast follows, or both.
+ */
 export interface LocalState {
   readonly name: PlacedName;
   readonly writer: RequestPath;
@@ -43,7 +48,8 @@ export const localStateOf = (code: Code, server: Server): LocalState | undefined
 
 function findLocalState(code: Code, server: Server): LocalState | undefined {
   // This needs only the server's own file, so it comes first.
-  if (!server.isAgent && !requestHandlersOf(code, server.module).some(({ changesState }) => changesState)) return undefined;
+  const changesIn = (handlersOf: typeof requestHandlersOf) => handlersOf(code, server.module).some(({ changesState }) => changesState);
+  if (!server.isAgent && !changesIn(requestHandlersOf) && !changesIn(messageHandlersOf)) return undefined;
   const names = namesOf(code, server);
   const name = names.find(({ isKeyed }) => isKeyed);
   if (!name || names.some(({ kind }) => kind === 'other')) return undefined;
@@ -54,7 +60,7 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
   );
   // A clean-up or a notification changes the state too, but a user's action shows the problem better.
   const writer = writers.find(([request]) => !/^(?:terminate|handle_info)$/.test(request.function.name)) ?? writers[0];
-  if (!writer || instancesOf(code, server.module)?.per === 'cluster') return undefined;
+  if (!writer || (!name.isShared && instancesOf(code, server.module)?.per === 'cluster')) return undefined;
   const starts = startsOf(code, server.module);
   const starters = requestsReaching(code, starts, { throughServers: true });
   const broadcast = broadcastOf(code, server, writers);
@@ -67,8 +73,8 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
   const uses = { server, name, sends, starts, requests: [...writers, ...starters] };
   const exemption =
     exempt('own key', origins.find(({ found }) => found === 'own')?.at) ??
-    exempt('subscribes', findAtStart(code, server, subscribes)) ??
-    exempt('registered', findAtStart(code, server, registersInCluster)) ??
+    exempt('subscribes', subscriptionOf(code, server, broadcast)) ??
+    exempt('registered', registrationOf(code, server)) ??
     exempt('connection', broadcast ? undefined : connectionOf(code, server)) ??
     exempt('helper', !broadcast && symptom === 'not found' && isKnownOnlyToStarter(code, uses) ? placeOf(writer[0]) : undefined) ??
     exempt('routed', routingOf(code, uses));
@@ -121,8 +127,10 @@ const broadcasts = defineCallSearch(broadcastPattern, (code, step, { function: f
   const isOfChannel = knownBehaviours.get(fn.behaviour ?? '')?.per === 'connection' && step.calls.startsWith('broadcast');
   return isOfChannel || libraryEntryOf(code, step)?.does === 'tells all nodes';
 });
-const subscribes = defineCallSearch(/subscribe|listen|join/, (code, step) => libraryEntryOf(code, step)?.does === 'listens');
-const registersInCluster = defineCallSearch(/register/, (code, step) => libraryEntryOf(code, step)?.does === 'registers name');
+const registersInCluster = defineCallSearch(
+  /register/,
+  (code, step, { function: fn }) => libraryEntryOf(code, step)?.does === 'registers name' && !hasClusterRegistryName(fn.module),
+);
 
 /** Finds a broadcast to all nodes by the server, or by a clause that sends it a change. */
 function broadcastOf(code: Code, { module }: Server, writers: readonly RequestPath[]): CallSite | undefined {
@@ -141,9 +149,7 @@ function broadcastOf(code: Code, { module }: Server, writers: readonly RequestPa
   );
 }
 
-/** Searches the callbacks that run when the server starts. It may defer that work with a message to itself. */
-function findAtStart(code: Code, { module }: Server, search: typeof subscribes): Place | undefined {
-  const starting = code.functionsOf(module).filter(({ name }) => /^(?:start_link|init|handle_continue|handle_info)$/.test(name));
-  const site = firstFound(starting, (fn) => findInFunction(search, code, fn));
+function registrationOf(code: Code, server: Server): Place | undefined {
+  const site = firstFound(startingFunctionsOf(code, server), (fn) => findInFunction(registersInCluster, code, fn));
   return site && placeOf(site);
 }

@@ -1,10 +1,11 @@
 /** Traces the name of a server, or the target of a request, to the expression that builds it, and its key to where it is made. */
 
-import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import { calledName, children, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect, knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSitesInFunction, stepAt } from '../calls/call-graph';
+import { type CallSite, callSitesInFunction, placeOf, stepAt } from '../calls/call-graph';
+import { hasClusterRegistryName, namesakeOf } from '../nodes/cluster-registry';
 import { defineFlow } from '../solver/flow';
 import { type Code, nameSegmentsOf, onceForName } from '../summaries/project-code';
 import { behaviourFromParameter } from '../summaries/summary';
@@ -16,7 +17,7 @@ import type { Server, TracedValue } from './servers';
 
 export interface ProcessName {
   /**
-   * - `registry`: a key in a local `Registry`.
+   * - `registry`: a key in a `Registry`.
    * - `computed`: an atom that is built at run time.
    * - `atom`: a constant.
    * - `other`: `{:global, …}`, or a name in any other registry, which may cover the cluster.
@@ -26,6 +27,8 @@ export interface ProcessName {
   readonly family: string | undefined;
   /** Whether the name has a part that is not a constant. */
   readonly isKeyed: boolean;
+  /** Whether a cluster registry makes the key unique among the connected nodes. */
+  readonly isShared?: boolean;
 }
 
 /** `at` is the expression that builds the name. */
@@ -42,8 +45,8 @@ function isConstant(file: FileFacts, given: Expr, hops = 4): boolean {
 }
 
 function nameBuiltBy(file: FileFacts, e: Expr, path: Selectors): ProcessName | undefined {
-  if (e.kind === 'call' && calledName(e) === 'Registry.lookup' && e.args[0])
-    return { kind: 'registry', family: constantOf(file, e.args[0]), isKeyed: true };
+  if (e.kind === 'call' && e.name === 'lookup' && namesakeOf(calledName(e)) === 'Registry.lookup' && e.args.length === 2)
+    return { kind: 'registry', family: constantOf(file, e.args[0]), isKeyed: true, isShared: e.module !== 'Registry' };
   if (e.kind === 'call' && hasAnyEffect(e, 'finds processes')) return { kind: 'other', family: e.module, isKeyed: true };
   if (path.length > 0 || isAtom(e, 'nil')) return undefined;
   if (e.kind === 'atom' || e.kind === 'alias') return { kind: 'atom', family: constantOf(file, e), isKeyed: false };
@@ -51,9 +54,11 @@ function nameBuiltBy(file: FileFacts, e: Expr, path: Selectors): ProcessName | u
     return { kind: 'computed', family: textOf(file, e.range).replace(/#\{.*?\}/g, '*'), isKeyed: !isConstant(file, e) };
   const [, module, key] = tupleItems(e);
   if (!module || (tagOf(e) !== 'via' && tagOf(e) !== 'global')) return undefined;
-  if (!key || constantOf(file, module) !== 'Registry') return { kind: 'other', family: undefined, isKeyed: !isConstant(file, e) };
+  const isShared = hasClusterRegistryName(constantOf(file, module));
+  if (!key || (constantOf(file, module) !== 'Registry' && !isShared))
+    return { kind: 'other', family: undefined, isKeyed: !isConstant(file, e) };
   const [registry] = tupleItems(definitionOf(file, key));
-  return { kind: 'registry', family: registry && constantOf(file, registry), isKeyed: !isConstant(file, key) };
+  return { kind: 'registry', family: registry && constantOf(file, registry), isKeyed: !isConstant(file, key), isShared };
 }
 
 export const nameFlow: Flow<ProcessName> = {
@@ -82,7 +87,7 @@ export function namesOf(code: Code, server: Server): readonly PlacedName[] {
     const family = registryOf(registry);
     const isUnique = family !== undefined && registryStartOf(code, family)?.keys !== ':duplicate';
     const isKeyed = trace(name).every(({ kind }) => kind !== 'atom');
-    return isUnique ? [{ kind: 'registry', family, isKeyed, at: { path, range: server.range } }] : [];
+    return isUnique ? [{ kind: 'registry', family, isKeyed, isShared: registry.isShared, at: { path, range: server.range } }] : [];
   }
   return trace(name).map((each) =>
     each.kind === 'registry' ? { ...each, family: each.family ?? registryOf({ ...name, path: [...name.path, '2/3:via', '0/'] }) } : each,
@@ -124,6 +129,28 @@ export function keyOriginsOf(code: Code, server: Server, name: ProcessName): rea
   return keyOrigins.at(code, server.path, server.name.id, [...keyPathOf(server, name), everything]);
 }
 
+/** The constant start of a key, which tells apart the kinds of processes in one registry: `:room` in `{:room, id}`, or `room:`. */
+const keyLabels = defineFlow<string>('labels of keys', {
+  from(file, e, path) {
+    const first = e.kind === 'binary' && e.operator === '<>' ? e.left : (tupleItems(e)[0] ?? e);
+    const [text] = first.kind === 'string' ? first.parts : [constantOf(file, first)];
+    return path.length === 0 && typeof text === 'string' && text;
+  },
+  crosses: ['result', 'caller', 'argument'],
+});
+
+const lookedUpKeysIn = (file: FileFacts): readonly { readonly start: number; readonly id: number }[] =>
+  callsTo(file, ['Registry.lookup/2']).map(({ callee, args }) => ({ start: callee.start, id: (args[1] as Expr).id }));
+
+/** Whether the call looks up only keys with a label that the server's key never has. */
+export function looksUpOtherKey(code: Code, lookup: CallSite, server: Server, name: ProcessName): boolean {
+  const { path, range } = placeOf(lookup);
+  const key = code.gatherIn(path, lookedUpKeysIn).find(({ start }) => start === range.start);
+  const asked = key ? keyLabels.at(code, path, key.id) : [];
+  const isAsked = ({ found: own }: { found: string }) => asked.some(({ found }) => found.startsWith(own) || own.startsWith(found));
+  return asked.length > 0 && !keyLabels.at(code, server.path, server.name.id, keyPathOf(server, name)).some(isAsked);
+}
+
 /** Returns where the key is within the expression `server.name`. */
 export const keyPathOf = (server: Server, { kind }: ProcessName): Selectors => [
   ...server.name.path,
@@ -132,15 +159,15 @@ export const keyPathOf = (server: Server, { kind }: ProcessName): Selectors => [
 
 const registryCallsMemo = onceForName<readonly CallSite[]>();
 
-/** Returns the calls of `Registry` that name the registry, including its child specification. */
+/** Returns the calls of `Registry` or a cluster registry that name the registry, including its child specification. */
 export const registryCallsOf = (code: Code, registry: string): readonly CallSite[] =>
   registryCallsMemo(code, registry, () =>
     code
-      .filesWith([...nameSegmentsOf(registry), /\bRegistry[.,]/])
+      .filesWith([...nameSegmentsOf(registry), /\b(?:\w*Cluster)?Registry[.,]/])
       .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
       .filter((site) => {
         const { calls, args } = stepAt(site);
-        return calls.startsWith('Registry.') && (args[0]?.options?.name ?? args[0]?.constant) === registry;
+        return namesakeOf(calls).startsWith('Registry.') && (args[0]?.options?.name ?? args[0]?.constant) === registry;
       }),
   );
 

@@ -6,9 +6,10 @@ import { replayHeader } from '../../libraries/fly-rpc';
 import { nodeChoosingPattern } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSitesInFunction, defineCallSearch, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { namesakeOf } from '../nodes/cluster-registry';
 import { callPathsTo, projectCallers } from '../solver/call-paths';
 import type { Code } from '../summaries/project-code';
-import { type ProcessName, registryCallsOf } from './process-names';
+import { looksUpOtherKey, type ProcessName, registryCallsOf } from './process-names';
 import { isRemoteCall, type RequestPath, requestSearchLimits, runsRemotely, type ServerSend, targetsOfSend } from './server-calls';
 import { requestHandlersOf, type Server } from './servers';
 
@@ -24,7 +25,9 @@ export interface ServerUses {
 export function routingOf(code: Code, uses: ServerUses): Place | undefined {
   const site =
     uses.sends.find(({ call }) => namesNode(call) || targetsOfSend(code, call).some(({ kind }) => kind === 'other'))?.call ??
-    uses.starts.find((start) => namesNode(start) || !/^(?:Dynamic)?Supervisor\.|\.start(?:_link)?$/.test(stepAt(start).calls)) ??
+    uses.starts.find(
+      (start) => namesNode(start) || !/^(?:Dynamic)?Supervisor\.|\.start(?:_link)?$/.test(namesakeOf(stepAt(start).calls)),
+    ) ??
     remoteUseOf(code, uses) ??
     firstFound(uses.requests, (path) => nodeChoiceOn(code, path));
   return site ? placeOf(site) : code.gather([replayHeader], replaysIn)[0];
@@ -46,9 +49,13 @@ function remoteUseOf(code: Code, { server, name, sends, starts }: ServerUses): C
     ...inRegistry.filter(({ function: { module } }) => clients.includes(module) || requestHandlersOf(code, module).length === 0),
     ...clientCalls.filter((site) => /^(?:GenServer|Process)\.whereis$/.test(stepAt(site).calls)),
   ];
-  const uses = [...sends.map(({ site }) => site), ...starts, ...lookups];
-  for (const { site } of callPathsTo(uses, { ...projectCallers(code), limits: { ...requestSearchLimits, hops: 3 } }))
-    if (runsRemotely(code, site)) return site;
+  const remoteCallerOf = (uses: readonly CallSite[]): CallSite | undefined =>
+    callPathsTo(uses, { ...projectCallers(code), limits: { ...requestSearchLimits, hops: 3 } }).find(({ site }) => runsRemotely(code, site))
+      ?.site;
+  const caller =
+    remoteCallerOf([...sends.map(({ site }) => site), ...starts]) ??
+    (remoteCallerOf(lookups) && remoteCallerOf(lookups.filter((site) => !looksUpOtherKey(code, site, server, name))));
+  if (caller) return caller;
   return code
     .filesNaming(server.module)
     .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))

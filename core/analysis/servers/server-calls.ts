@@ -4,6 +4,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { knownBehaviours, moduleSearchWords, splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import { type CallSite, callersOfFunction, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { namesakeOf } from '../nodes/cluster-registry';
 import { lifetimeOf } from '../processes/entry-points';
 import { callPathsTo, projectCallers } from '../solver/call-paths';
 import { roleOf } from '../sources/file-role';
@@ -11,9 +12,9 @@ import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 import { type PlacedName, type ProcessName, registryCallsOf, targetsOf } from './process-names';
-import { type RequestHandler, requestHandlersOf, type Server, serverModules, serversIn } from './servers';
+import { messageHandlersOf, type RequestHandler, requestHandlersOf, type Server, serverModules, serversIn } from './servers';
 
-/** A call, cast or update that the server may receive. */
+/** A call, cast, update or plain message that the server may receive. */
 export interface ServerSend {
   /** The call of `GenServer.call` or its like. */
   readonly call: CallSite;
@@ -26,11 +27,15 @@ const sendingFunctions = serverModules.flatMap((module) =>
   (module === 'Agent' ? ['get', 'update', 'get_and_update', 'cast'] : ['call', 'cast']).map((name) => `${module}.${name}`),
 );
 const sendingPattern = new RegExp(String.raw`(?:${moduleSearchWords(serverModules).join('|')})(?:\.|, :)(?:call|cast|get|update)`);
+const messageFunctions = ['Kernel.send', 'Process.send'];
+const sendingOrMessagePattern = new RegExp(String.raw`${sendingPattern.source}|\bsend[( ](?!self\()`);
 
 /** Maps the offset of each send to the id of its target. */
 const sendTargetsIn = (file: FileFacts): readonly ReadonlyMap<string, number>[] => [
   new Map(
-    callsTo(file, sendingFunctions).flatMap(({ callee, args: [target] }) => (target ? [[String(callee.start), target.id] as const] : [])),
+    callsTo(file, [...sendingFunctions, ...messageFunctions]).flatMap(({ callee, args: [target] }) =>
+      target ? [[String(callee.start), target.id] as const] : [],
+    ),
   ),
 ];
 
@@ -40,11 +45,33 @@ export function sendsTo(code: Code, server: Server, name: PlacedName): readonly 
   const holders = [server.path, name.at.path].flatMap((path) => code.gatherIn(path, moduleNamesIn));
   const named = [server.module, ...holders, ...lookups.flatMap((site) => (stepAt(site).args[0]?.options ? [] : site.function.module))];
   const words = new Set([...named, ...(lookups.length > 0 ? [name.family ?? ''] : [])].map(lastPart).filter(Boolean));
-  const files = [...words].flatMap((word) => code.filesWith([word, sendingPattern]));
+  const hasMessages = messageHandlersOf(code, server.module).some(({ changesState }) => changesState);
+  const files = [...words].flatMap((word) => code.filesWith([word, hasMessages ? sendingOrMessagePattern : sendingPattern]));
   return [...new Map(files.map((file) => [file.path, file])).values()]
     .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
-    .filter((call) => sendingFunctions.includes(stepAt(call).calls) && stepAt(call).calls.startsWith('Agent.') === server.isAgent)
-    .flatMap((call) => sendsAt(code, call, server, name));
+    .flatMap((call) => {
+      const { calls } = stepAt(call);
+      if (hasMessages && messageFunctions.includes(calls)) return messagesAt(code, call, server, name);
+      return sendingFunctions.includes(calls) && calls.startsWith('Agent.') === server.isAgent ? sendsAt(code, call, server, name) : [];
+    });
+}
+
+const isSameFamily = (target: ProcessName, name: ProcessName): boolean =>
+  target.kind === name.kind && (target.family ?? name.family) === name.family;
+
+/** Any process may get a plain message. So it must go to the server's name, or be one that a client function sends and a clause names. */
+function messagesAt(code: Code, call: CallSite, { module }: Server, name: ProcessName): readonly ServerSend[] {
+  const handlers = messageHandlersOf(code, module);
+  const handled = messagesOf(code, call, 1).filter(({ tag }) => handlersFor(handlers, tag).length > 0);
+  const targets = handled.length > 0 ? targetsOfSend(code, call) : [];
+  const isClient = call.function.module === module && !call.function.behaviour && stepAt(call).args[0]?.parameter !== undefined;
+  return handled
+    .filter(({ tag = '' }) =>
+      targets.length > 0
+        ? targets.some((target) => isSameFamily(target, name))
+        : isClient && handlers.some(({ tags }) => tags.includes(tag)),
+    )
+    .map(({ site, tag }) => ({ call, site, changesState: handlersFor(handlers, tag).some((each) => each.changesState) }));
 }
 
 const moduleNamesIn = ({ modules }: FileFacts): readonly string[] => modules.map(({ name }) => name);
@@ -61,7 +88,7 @@ function sendsAt(code: Code, call: CallSite, server: Server, name: ProcessName):
   const sends = handled.map(({ site, tag }) => ({ call, site, tag, changesState: changes(tag) }));
   if (sends.every((send) => isOwn && !send.changesState)) return sends;
   const targets = targetsOfSend(code, call);
-  const isNamed = targets.some(({ kind, family }) => kind === name.kind && (family ?? name.family) === name.family);
+  const isNamed = targets.some((target) => isSameFamily(target, name));
   if (!isNamed && targets.some(({ kind }) => kind !== 'other' || !isOwn)) return [];
   const isForOther = (tag: string | undefined): boolean =>
     server.isAgent
@@ -106,7 +133,7 @@ export function startsOf(code: Code, module: string, hops = 2): readonly CallSit
   };
   const direct = functions.flatMap(callSitesInFunction).filter((site) => {
     const step = stepAt(site);
-    if (libraryEntryOf(code, step)?.does === 'starts child') return isChild(site);
+    if (libraryEntryOf(code, { ...step, calls: namesakeOf(step.calls) })?.does === 'starts child') return isChild(site);
     const { module: starter, name } = splitName(step.calls);
     if (!/^start(?:_link)?$/.test(name) || !serverModules.includes(starter)) return false;
     return starter === 'Agent' ? site.function.module === module : step.args.slice(0, 2).some(({ constant }) => constant === module);

@@ -1,20 +1,13 @@
 /** Finds the places that start a GenServer, Agent or state machine, and what each clause of such a server does to its state. */
 
-import {
-  callsTo,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  functionsIn,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-} from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, functionClauseOf, functionsIn, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { genServerLikeModules, knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
+import { namesakeOf } from '../nodes/cluster-registry';
 import { changesState, tagsOf } from '../replication/state-changes';
 import type { Code } from '../summaries/project-code';
+import type { Summary } from '../summaries/summary';
 import { parameterIndexOf } from '../values/bindings';
 import { bodiesOf, exprsRunBy, resultsOf } from '../values/data-flow';
 import { constantOf, optionsIn } from '../values/evaluation/evaluate';
@@ -34,7 +27,7 @@ export interface Server extends Place {
   /** The name or, for a server that calls `Registry.register` itself, the key. */
   readonly name: TracedValue;
   /** The first argument of that `Registry.register`. */
-  readonly registry?: TracedValue;
+  readonly registry?: TracedValue & { readonly isShared: boolean };
 }
 
 /** The modules that start servers, and send requests to them. */
@@ -42,7 +35,9 @@ export const serverModules: readonly string[] = [...genServerLikeModules, ':gen_
 
 export const serversIn = (file: FileFacts): readonly Server[] => [
   ...file.exprs.flatMap((e) => startedBy(file, e) ?? []),
-  ...callsTo(file, ['Registry.register/3']).flatMap((call) => registeredBy(file, call) ?? []),
+  ...[...file.calls].flatMap(([name, calls]) =>
+    name.endsWith('.register') && namesakeOf(name) === 'Registry.register' ? calls.flatMap((call) => registeredBy(file, call) ?? []) : [],
+  ),
 ];
 
 /** Reads a call, also one that a child specification writes as `{module, function, arguments}`. */
@@ -75,10 +70,16 @@ const runAtStart = onceFor(({ functions }: ModuleDef, file: FileFacts): Readonly
 function registeredBy(file: FileFacts, call: Call): Server | undefined {
   const [registry, key] = call.args as readonly [Expr, Expr];
   const module = moduleOf(file, call);
-  if (!module?.behaviours.some((name) => serverModules.includes(name)) || !runAtStart(module, file).has(call)) return undefined;
+  if (call.args.length !== 3 || !module?.behaviours.some((name) => serverModules.includes(name)) || !runAtStart(module, file).has(call))
+    return undefined;
   const place = { path: file.path, range: { ...call.callee } };
-  return { ...place, module: module.name, isAgent: false, name: { id: key.id, path: [] }, registry: { id: registry.id, path: [] } };
+  const given = { id: registry.id, path: [], isShared: call.module !== 'Registry' };
+  return { ...place, module: module.name, isAgent: false, name: { id: key.id, path: [] }, registry: given };
 }
+
+/** The functions that run when the server starts. It may defer that work with a message to itself. */
+export const startingFunctionsOf = (code: Code, { module }: Server): readonly Summary[] =>
+  code.functionsOf(module).filter(({ name }) => /^(?:start_link|init|handle_continue|handle_info)$/.test(name));
 
 /** A clause that handles a call or a cast. */
 export interface RequestHandler {
@@ -93,6 +94,19 @@ export const requestHandlersOf = (code: Code, module: string): readonly RequestH
 
 const requestHandlersIn = (file: FileFacts): readonly RequestHandler[] =>
   functionsIn(file).flatMap(({ clauses }) => clauses.flatMap((clause) => handlerOf(file, clause) ?? []));
+
+/** The clauses for plain messages, as `send/2` delivers them. */
+export const messageHandlersOf = (code: Code, module: string): readonly RequestHandler[] =>
+  code.gatherAt(module, messageHandlersIn).filter((each) => each.module === module);
+
+const messageHandlersIn = (file: FileFacts): readonly RequestHandler[] =>
+  functionsIn(file)
+    .flatMap(({ name, clauses }) => (name === 'handle_info' ? clauses : []))
+    .map((owner) => ({
+      module: owner.def.module.name,
+      tags: tagsOf(owner.clause.patterns[0], owner.clause.guard),
+      changesState: changesState(file, owner),
+    }));
 
 /** A state machine gets calls and casts in `handle_event/4`, or in the function of its state. */
 function handlerOf(file: FileFacts, owner: FunctionClause): RequestHandler | undefined {

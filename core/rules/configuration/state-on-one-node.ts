@@ -6,10 +6,11 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { groupBy, textOf } from '../../elixir/facts';
 import { firstUpTo } from '../../incremental/caps';
 import { moduleSearchWords } from '../../libraries/functions';
+import { offering } from '../../lint/edits/attempt';
 import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { registerOnce } from './edits/global-name/register-once';
+import { registerOnce } from './edits/cluster-registry/register-once';
 
 /** Each name is compared with all calls that its server may receive. */
 const maxNames = 30;
@@ -23,7 +24,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
-  whyNoEdit: 'The edit covers only a process that is named through a `Registry`, so here the cure is a matter of design.',
+  whyNoEdit: 'The edit needs a Mix project, to which it adds a module.',
   readsSummaries: true,
   triggers: { words: moduleSearchWords(serverModules), pattern: /[.:]start(?:_link)?\b|Registry\.register/ },
 
@@ -36,7 +37,7 @@ export default {
       'process names of a file',
     )) {
       const state = localStateOf(code, server);
-      if (!state) continue;
+      if (!state || state.name.isShared) continue;
       const { name, symptom, exemption } = state;
       yield {
         range: server.range,
@@ -46,7 +47,7 @@ export default {
         store: `process ${server.module}`,
         sharedFault: name.family ?? server.module,
         silencedBy: exemption && { path: exemption.path, range: exemption.range, message: exemptions[exemption.why] },
-        ...(project && { ...weightIn(project), ...editIn(project, file.path, name) }),
+        ...(project && { ...weightIn(project), ...offering(() => registerOnce(project, file.path, name)) }),
       };
     }
   },
@@ -75,11 +76,6 @@ function weightIn(project: ProjectFacts): Pick<Finding, 'onlyInCluster' | 'sever
   if (runsMultipleInstances(project)) return { onlyInCluster: false };
   return clusterEvidenceOf(project) === 'package' ? { severity: 'info' } : {};
 }
-
-const editIn = (project: ProjectFacts, path: string, name: PlacedName): Pick<Finding, 'suggestions' | 'whyNoEdit'> => ({
-  suggestions: () => registerOnce(project, path, name).suggestions,
-  whyNoEdit: () => registerOnce(project, path, name).obstacle,
-});
 
 /** The place that all processes of a family share: the registry's start, or else the code that builds the name. */
 function placeOfName(code: Code, { kind, family, at }: PlacedName): RelatedPlace {

@@ -34,7 +34,7 @@ const only =
 
 const syntaxTreeModules = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
 const forRules =
-  /^core\/(?:analysis\/|elixir\/(?:ir|facts|declarations|tokens|kernel|step-budget)$|incremental\/caps$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|conflicts|coverage|rule|suggestion)$)/;
+  /^core\/(?:analysis\/|elixir\/(?:ir|facts|declarations|tokens|kernel|step-budget)$|incremental\/caps$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|conflicts|coverage|local-on-purpose|rule|suggestion)$)/;
 /** Matches the modules that turn a drill's history into its result or picture. */
 const drillJudgeModules = 'lab/drill/(?:judge/.+|result|spec|script/timeline|picture/.+)$';
 

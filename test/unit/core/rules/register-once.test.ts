@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lint } from '../../../../core/lint/linter';
+import type { NoEditReason, Rule } from '../../../../core/lint/rule';
+import remaining from '../../../../core/rules/configuration/room-assumes-one-node';
 import rule from '../../../../core/rules/configuration/state-on-one-node';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
 import { resultsOfSuggestions, suggestionContextOf } from '../../../support/suggestions';
@@ -73,34 +75,61 @@ end
 /** A key is a slot, the path of another file, or text to replace. */
 type Variant = Readonly<Record<string, string>>;
 
+type Files = Readonly<Record<string, string>>;
+
+function findingsIn(files: Files, at: string, rules: readonly Rule[]) {
+  const text = files[at] ?? '';
+  const { options, sources } = suggestionContextOf({ path: at, project: files }, text);
+  const { findings, failures } = lint((options.context.project?.sources ?? sources).of(at, text).facts(), { ...options, rules });
+  assert.deepEqual(failures, []);
+  return findings;
+}
+
+const shown = (files: Files, { path: at = path, range, message }: NoEditReason): string =>
+  `${range && files[at]?.split('\n')[lineAt(lineStarts(files[at]), range.start)]?.trim()} // ${message}`;
+
 function outcomeOf(variant: Variant) {
   const files = { ...base };
   for (const [key, code] of Object.entries(variant)) {
     const old = /^[a-z]+$/.test(key) ? `# ${key}` : key;
     const home = Object.keys(base).find((name) => files[name]?.includes(old));
-    assert.ok(home || /\.exs?$/.test(key), key);
+    assert.ok(home || /\.(?:exs?|eex|tool-versions)$/.test(key), key);
     files[home ?? key] = home ? (files[home] ?? '').replace(old, () => code) : code;
   }
-  const [place, text] = [{ path, project: files }, files[path] ?? ''];
-  const { options, sources, textOf } = suggestionContextOf(place, text);
-  const file = (options.context.project?.sources ?? sources).of(path, text).facts();
-  const finding = lint(file, { ...options, rules: [rule] }).findings[0] ?? assert.fail('no finding');
-  const [edit] = resultsOfSuggestions(finding, place, text);
-  const obstacle = finding.whyNoEdit?.();
-  const source = textOf(obstacle?.path ?? '') ?? '';
-  const line = obstacle && source.split('\n')[lineAt(lineStarts(source), obstacle.range!.start)];
+  return editOf(files, path);
+}
+
+/** Applies the edit of a file's finding. Each conflict must be reported afterwards, and nothing else. */
+function editOf(files: Files, at: string) {
+  const finding = findingsIn(files, at, [rule])[0] ?? assert.fail('no finding');
+  const [suggestion] = finding.suggestions?.() ?? [];
+  const [edit] = resultsOfSuggestions(finding, { path: at, project: files }, files[at] ?? '');
+  const after = { ...files, ...edit?.files };
+  const { conflicts = [], caveat = '' } = suggestion ?? {};
+  const own = Object.keys(after).filter((name) => /\.exs?$/.test(name) && !after[name]?.includes('def register_name'));
+  if (edit) {
+    assert.deepEqual(findingsIn(after, at, [rule]), []);
+    const reported = own.flatMap((name) => (name.includes('lib/') ? findingsIn(after, name, [remaining]).map(() => name) : []));
+    const lasting = conflicts.flatMap((each) => (each.remainsAs === remaining.id && each.path) || []);
+    assert.deepEqual(reported.sort(), lasting.sort());
+    for (const { message } of conflicts) assert.ok(message.replace(/ \(and at .*\)/, '').length <= 160, message);
+  }
+  const reason = finding.whyNoEdit?.();
   return {
+    after,
+    caveat,
     code:
       edit &&
-      Object.values({ ...files, ...edit.files })
+      own
+        .map((name) => after[name])
         .join('')
         .replace(/\s+/g, ' '),
-    caveat: finding.suggestions?.()[0]?.caveat ?? '',
-    reason: obstacle && `${line?.trim()} // ${obstacle.message}`,
+    conflicts: conflicts.map((conflict) => shown(files, conflict)),
+    reason: reason && shown(files, reason),
   };
 }
 
-const accepting = '{:error, {:already_started, pid}} when is_pid(pid) -> {:ok, pid}';
+const accepting = '{:error, {:already_started, pid}} -> {:ok, pid}';
 const keys = 'def ids, do: Registry.select(Rooms, [{{:"$1", :_, :_}, [], [:"$1"]}])';
 const other = (name: string, via: string) => `defmodule Other do
   use GenServer
@@ -118,226 +147,215 @@ const store = (body: string) => ({
   server: 'Application.get_env(:app, :store, Store).save(user)',
   'lib/store.ex': `defmodule Store do\n  def save(user), do: ${body}\nend\n`,
 });
-const stopsIf = (condition: string) => `def handle_info(:check, users) do
-    if ${condition}, do: {:stop, :normal, users}, else: {:noreply, users}
-  end`;
-const abandoned = 'users == [] and System.os_time() > Process.get(:deadline)';
 const transient = { 'use GenServer': 'use GenServer, restart: :transient' };
 const update =
   'def update(id, fun), do: GenServer.cast(via(id), {:update, fun})\n  def handle_cast({:update, fun}, users), do: {:noreply, fun.(users)}';
 const ticking = (body: string) => helper(`def handle_info(:tick, id) do\n    ${body}\n    {:noreply, id}\n  end`);
 const closing = 'def close(id), do: GenServer.stop(via(id))';
-const reopensOn = (message: string) => ({
-  'def handle_event(': `def handle_info(${message}, socket), do: {Room.open(id), socket}\n  def handle_event(`,
-});
 const inTest = (body: string) => ({ 'test/room_test.exs': `defmodule RoomTest do\n  test "name", context do\n    ${body}\n  end\nend\n` });
-const stateMachine = (result: string) => ({
-  'use GenServer': 'use GenStateMachine, restart: :temporary',
-  'GenServer.call': 'GenStateMachine.call',
-  'GenServer.start_link': 'GenStateMachine.start_link',
-  'handle_call({:join, user}, _from, users)': 'handle_event({:call, from}, {:join, user}, _state, users)',
-  '{:reply, :ok, [user | users]}': '{:keep_state, [user | users], [{:reply, from, :ok}]}',
-  client: `${keys}\n  def finish(id), do: GenStateMachine.cast(via(id), :finish)\n  def handle_event(:cast, :finish, _, _), do: ${result}`,
-  event: 'Enum.each(Room.ids(), &Room.finish/1)',
-});
 const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
 
-/** The edited project has each string. One that starts with `!` must be absent. */
+const shared = start.replace('DynamicSupervisor', 'App.ClusterRegistry');
+const traps = 'Process.flag(:trap_exit, true)';
+const announcing = 'def terminate(_reason, [id | _]), do: Phoenix.PubSub.broadcast(PubSub, id, :closed)';
+const saving = (body: string) => ({
+  server: 'Saving.save(user)',
+  'lib/saving.ex': `defprotocol Saving do\n  def save(user)\nend\n\ndefimpl Saving, for: Map do\n  def save(user), do: ${body}\nend\n`,
+});
+
+/** The edit has no conflict, and the edited project has each string. One that starts with `!` must be absent. */
 const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
-  'every step': [{}, '{:via, :global, {Rooms, id}}', 'use GenServer, restart: :temporary', accepting, '!Registry'],
-  'a child_spec/1 without a restart': [
-    { client: 'def child_spec(id), do: %{id: id, start: {__MODULE__, :start_link, [id]}}' },
-    '[id]}, restart: :temporary}',
-    '!use GenServer,',
+  'every step': [
+    {},
+    '{:via, App.ClusterRegistry, {Rooms, id}}',
+    'App.ClusterRegistry.lookup(Rooms, id)',
+    `case ${shared} do ${accepting}`,
+    '{Registry, keys: :unique, name: Rooms}',
+    '!restart',
   ],
   'a map at the start': [
     { '{__MODULE__, id}': '%{id: id, start: {Room, :start_link, [id]}, restart: :transient}' },
-    '[id]}, restart: :temporary',
+    'App.ClusterRegistry.start_child(RoomSupervisor, %{',
+    'restart: :transient',
   ],
-  'a lookup whose list is used': [
-    { client: 'def size(id), do: length(Registry.lookup(Rooms, id))' },
-    'for(pid <- [:global.whereis_name({Rooms, id})], is_pid(pid), do: {pid, nil})',
-  ],
-  'a lookup that must succeed': [
-    { client: 'def pid(id) do\n    [{pid, _}] = Registry.lookup(Rooms, id)\n    pid\n  end' },
-    'pid = :global.whereis_name({Rooms, id}) true = is_pid(pid) pid',
-  ],
+  'a value': [{ '{Rooms, id}}': '{Rooms, id, :open}}' }, '{:via, App.ClusterRegistry, {Rooms, id, :open}}'],
   'types, doctests and tests': [
     {
       client: '@type name :: {:via, Registry, {module, term}}\n  @doc "iex> name()\\n{:via, Registry, {Rooms, 1}}"\n  def name, do: via(1)',
       'test/room_test.exs': 'defmodule RoomTest do\n  test "closed", do: assert(Registry.lookup(Rooms, 1) == [])\nend\n',
     },
-    ':global.whereis_name({Rooms, 1}) == :undefined',
-    '!Registry',
+    'Registry.lookup(Rooms, 1) == []',
+    '!{:via, Registry',
   ],
-  'another registry stays': [{ event: 'Registry.lookup(Others, id)' }, 'Registry.lookup(Others, id)'],
+  'a test that takes a name apart': [inTest('assert {:via, Registry, _} = Room.name(1)'), 'assert {:via, App.ClusterRegistry, _}'],
+  'another registry stays': [{ event: 'Registry.lookup(Others, id)' }, ' Registry.lookup(Others, id)'],
+  'a registry that is computed': [
+    { event: 'Registry.lookup(socket.assigns.registry, id)' },
+    'App.ClusterRegistry.lookup(socket.assigns.registry, id)',
+  ],
   'a name that is taken stays an error': [{ '-> {:ok, pid}': '-> {:error, pid}', '{:ok, _pid} = ': 'socket = ' }, `!${accepting}`],
   'a start without a lookup': [{ [opening]: start }, `!${accepting}`],
-  'a start whose result is matched': [{ [`[] -> ${start}`]: `[] -> {:ok, _} = ${start}` }, `{:ok, _} = case ${start} do ${accepting}`],
+  'a start whose result is matched': [{ [`[] -> ${start}`]: `[] -> {:ok, _} = ${start}` }, `{:ok, _} = case ${shared} do ${accepting}`],
   'a lookup in the caller': [
     { [opening]: start, '{:ok, _pid} = Room.open(id)': 'if Registry.lookup(Rooms, id) == [] do\n      {:ok, _} = Room.open(id)\n    end' },
     `case Room.open(id) do ${accepting}`,
   ],
-  'a listing for a request': [{ client: keys, mount: 'Room.ids()' }, 'for({Rooms, key} <- :global.registered_names(), do: key)'],
-  'a listing for a template': [{ client: `${keys}\n  def list(assigns), do: ~H"{Room.ids()}"` }, '!node(pid) == node()'],
-  'a listing for metrics': [{ client: keys }, 'node(pid) == node()'],
-  "a request's count of the children": [
-    { mount: 'IO.puts(DynamicSupervisor.count_children(RoomSupervisor).active)' },
-    'length(for({Rooms, key} <- :global.registered_names(), do: key))',
-  ],
-  "a caller's pid in the process": [
-    { server: 'users = Enum.filter(users, &Process.alive?/1)' },
-    '&(:rpc.call(node(&1), Process, :alive?, [&1], 5_000) == true)',
-  ],
+  'a start without a supervisor': [{ mount: 'Room.start_link(id)' }, 'Room.start_link(id)'],
+  "a caller's pid in the process": [{ server: 'users = Enum.filter(users, &Process.alive?/1)' }, '&App.ClusterRegistry.alive?/1'],
   "the process's pid in a helper": [
     {
       '{:ok, _pid} = Room.open(id)': '{:ok, pid} = Room.open(id)\n    Pids.gone?(pid)',
       'lib/pids.ex': 'defmodule Pids do\n  def gone?(pid), do: not Process.alive?(pid)\nend\n',
     },
-    'not (:rpc.call(node(pid), Process, :alive?, [pid], 5_000) == true)',
+    'not App.ClusterRegistry.alive?(pid)',
   ],
   'pids that are local or unrelated': [
     { server: 'Process.send_after(self(), :tick, 9)', 'lib/pids.ex': 'defmodule Pids do\n  def size(pid), do: Process.info(pid)\nend\n' },
-    '!:rpc',
+    'Process.info(pid)',
   ],
-  'a reload, if every request starts the process': [
-    { ...repo('Postgres'), init: 'Repo.get(Save, id)', event: 'Room.open(id)' },
-    ':temporary',
+  'a stop through the supervisor': [
+    {
+      client:
+        'def close(pid), do: DynamicSupervisor.terminate_child(RoomSupervisor, pid)\n  def cancel(pid), do: DynamicSupervisor.terminate_child(Jobs, pid)',
+    },
+    'App.ClusterRegistry.terminate_child(RoomSupervisor, ',
+    ' DynamicSupervisor.terminate_child(Jobs, ',
   ],
-  'a reload that no restart makes': [
-    { ...repo('Postgres'), init: 'Repo.get(Save, id)', 'use GenServer': 'use GenServer, restart: :temporary' },
-    ':global',
+  'a wrapper that starts any child': [
+    {
+      [start]: 'Children.add({__MODULE__, id})',
+      server: 'Phoenix.PubSub.broadcast(PubSub, "room", user)',
+      'lib/children.ex': 'defmodule Children do\n  def add(child), do: DynamicSupervisor.start_child(Pool, child)\nend\n',
+    },
+    'App.ClusterRegistry.start_child(Pool, child)',
   ],
-  'a table that the process creates': [{ server: 'seen = :ets.new(:seen, [])\n    :ets.insert(seen, {user})' }, ':global'],
-  'a table that the process only reads': [{ server: ':ets.lookup(:words, user)' }, ':global'],
-  'a named process that only answers': [
-    { server: 'GenServer.call(Helper, :words)', 'lib/helper.ex': helper('def handle_call(:words, _, words), do: {:reply, words, words}') },
-    ':global',
+  'an alias that hides the namespace': [
+    { 'use GenServer': 'use GenServer\n  alias Store.App', client: 'def price, do: App.price()' },
+    '{:via, Elixir.App.ClusterRegistry,',
   ],
-  'a stop of another process': [{ event: 'GenServer.stop(Uploader)' }, ':temporary'],
-  'a link to a process that traps exits': [{ init: 'Process.flag(:trap_exit, true)', server: 'Process.link(user)' }, ':temporary'],
-  'a request that changes the listed state machines': [stateMachine('{:keep_state, []}'), ':global'],
-  'a stop after a lookup': [{ ...transient, client: closing, event: 'if Registry.lookup(Rooms, id) != [], do: Room.close(id)' }, ':global'],
-  'a sweep that stops the processes of its own node': [
-    { ...transient, client: `${keys}\n  ${closing}`, 'lib/helper.ex': ticking('Enum.each(Room.ids(), &Room.close/1)') },
-    'node(pid) == node()',
-  ],
-  'an open after another message than an exit': [reopensOn('{:reopen, id}'), ':global'],
-  'generated keys beside a local database': [{ ...repo('SQLite3'), 'Room.open(id)': 'Room.open(Ecto.UUID.generate())' }, ':global'],
-  'a random key in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{Ecto.UUID.generate()}")' }, ':global'],
-  'the lines of a file in a message': [{ event: 'user = String.split(File.read!(socket.assigns.upload))' }, ':global'],
-  'a test with a registry of its own': [inTest('Registry.lookup(context.registry, 1)'), ':global'],
-  'a sweep of the listed processes': [
-    { client: keys, 'lib/helper.ex': ticking('for id <- Room.ids(), do: Room.join(id, :bot)') },
-    'node(pid) == node()',
-  ],
-  'a stop that no restart follows': [
-    { client: closing, event: 'Room.close(id)', 'use GenServer': 'use GenServer, restart: :transient' },
-    ':temporary',
-  ],
-  'a named process that only counts': [
-    { server: 'GenServer.cast(Helper, :joined)', 'lib/helper.ex': helper('def handle_cast(:joined, count), do: {:noreply, count + 1}') },
-    ':global',
-  ],
-  'a broadcast, a request to a service, and a setting': [
-    { server: 'AppWeb.Endpoint.broadcast!("room", "joined", Req.get!(Application.fetch_env!(:app, :url)))' },
-    ':global',
-  ],
-  "a setting's default module": [store('Req.post(user)'), ':global'],
-  'messages to the pids of callers': [{ server: 'for pid <- users, do: send(pid, :joined)', mount: 'Room.join(id, self())' }, ':global'],
-  'a function that a caller sends': [{ client: update, event: 'Room.update(id, &[user | &1])' }, ':global'],
-  "a page's own timer": [
-    { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(Process.send_after(self(), :hint, 9))' },
-    ':global',
-  ],
-  'presences that a page lists': [{ mount: 'Presence.list(Room.join(id, :guest).topic)' }, ':global'],
-  'a monitor of the pid': [{ mount: 'Process.monitor(elem(Room.open(id), 1))' }, ':global'],
-  'a stop of an abandoned process': [{ client: stopsIf(abandoned) }, ':temporary'],
-  'a reset, if every request starts the process': [{ client: stopsIf('length(users) > 9'), event: 'Room.open(id)' }, ':temporary'],
-  'a normal stop of a transient process': [{ ...transient, client: stopsIf('length(users) > 9') }, ':temporary'],
-  'two reported servers': [
-    { 'lib/other.ex': other('', inRooms), mount: 'Other.open(id)\n    Other.add(id)' },
-    'defmodule Other do use GenServer, restart: :temporary',
-    '!Registry',
-  ],
-};
-
-for (const [name, [variant, ...parts]] of Object.entries(edited)) {
-  test(`edits: ${name}`, () => {
-    const { code, reason } = outcomeOf(variant);
-    assert.ok(code, reason);
-    for (const part of parts) assert.equal(code.includes(part.replace(/^!/, '')), !part.startsWith('!'), `${part}\n${code}`);
-  });
-}
-
-/** The pattern matches `LINE // MESSAGE`. */
-const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
-  'a computed atom': [{ '{:via, Registry, {Rooms, id}}': ':"room_#{id}"' }, /defp via.*needs a name in a `Registry`/],
-  'a value': [{ '{Rooms, id}}': '{Rooms, id, :open}}' }, /:open.*has a value/],
-  'a dispatch': [{ event: 'Registry.dispatch(Rooms, id, & &1)' }, /^Registry\.dispatch.*no counterpart/],
-  'a select with a condition': [{ event: 'Registry.select(Rooms, [{{:"$1", :_, :_}, [{:>, :"$1", 1}], [:"$1"]}])' }, /^Registry\.select/],
-  listeners: [{ 'name: Rooms': 'name: Rooms, listeners: [Log]' }, /listeners.*this option/],
-  'a registry that is passed on': [{ boot: 'Metrics.watch(Rooms)' }, /^Metrics\.watch.*cannot follow/],
-  'a registry that is computed': [{ event: 'Registry.lookup(socket.assigns.registry, id)' }, /assigns\.registry.*which registry/],
-  'a quote': [{ client: 'defmacro count, do: quote(do: Registry.count(Rooms))' }, /defmacro.*`quote`/],
-  'a template': [{ client: 'def size(assigns), do: ~H"{Registry.count(Rooms)}"' }, /~H.*template/],
-  'a doctest': [{ client: '@doc "iex> Registry.count(Rooms)"\n  def name, do: 1' }, /iex>.*doctest/],
-  'a server that is not reported': [{ 'lib/other.ex': other('', inRooms) }, /start_link.*also holds `Other`/],
-  'a server whose finding is suppressed': [
+  'a server that is not reported stays local': [{ 'lib/other.ex': other('', inRooms) }, 'name: {:via, Registry, {Rooms, {:other, id}}}'],
+  'a server whose finding is suppressed stays local': [
     {
       'lib/other.ex': other('# netsplit:disable-for-next-line state-on-one-node -- a buffer', inRooms),
       mount: 'Other.open(id)\n    Other.add(id)',
     },
-    /also holds `Other`/,
+    'name: {:via, Registry, {Rooms, {:other, id}}}',
   ],
+  'two reported servers': [{ 'lib/other.ex': other('', inRooms), mount: 'Other.open(id)\n    Other.add(id)' }, '!{:via, Registry'],
+  'a reload after a crash': [{ ...repo('Postgres'), init: 'Repo.get(Save, id)' }],
+  'a table that the process creates': [{ server: 'seen = :ets.new(:seen, [])\n    :ets.insert(seen, {user})' }],
+  'a table that the process only reads': [{ server: ':ets.lookup(:words, user)' }],
+  'a named process that only answers': [
+    { server: 'GenServer.call(Helper, :words)', 'lib/helper.ex': helper('def handle_call(:words, _, words), do: {:reply, words, words}') },
+  ],
+  'a named process that only counts': [
+    { server: 'GenServer.cast(Helper, :joined)', 'lib/helper.ex': helper('def handle_cast(:joined, count), do: {:noreply, count + 1}') },
+  ],
+  'a stop of another process': [{ event: 'GenServer.stop(Uploader)' }],
+  'a stop after a lookup': [{ ...transient, client: closing, event: 'if Registry.lookup(Rooms, id) != [], do: Room.close(id)' }],
+  'a start just after a stop': [{ event: 'GenServer.stop(socket.assigns.room)\n    Room.open(id)' }],
+  'generated keys beside a local database': [{ ...repo('SQLite3'), 'Room.open(id)': 'Room.open(Ecto.UUID.generate())' }],
+  'a random key in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{Ecto.UUID.generate()}")' }],
+  'the lines of a file in a message': [{ event: 'user = String.split(File.read!(socket.assigns.upload))' }],
+  'a test with a registry of its own': [inTest('Registry.lookup(context.registry, 1)')],
+  'a broadcast, a request to a service, and a setting': [
+    { server: 'AppWeb.Endpoint.broadcast!("room", "joined", Req.get!(Application.fetch_env!(:app, :url)))' },
+  ],
+  "a setting's default module": [store('Req.post(user)')],
+  'messages to the pids of callers': [{ server: 'for pid <- users, do: send(pid, :joined)', mount: 'Room.join(id, self())' }],
+  "a page's own timer": [
+    { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(Process.send_after(self(), :hint, 9))' },
+  ],
+  'presences that a page lists': [{ mount: 'Presence.list(Room.join(id, :guest).topic)' }],
+  'a monitor of the pid': [{ mount: 'Process.monitor(elem(Room.open(id), 1))' }],
+  'monotonic times': [{ server: 'System.monotonic_time()', event: 'System.monotonic_time()' }],
+  'a table that each node fills at boot': [{ server: ':ets.lookup(:words, user)', boot: ':ets.insert(:words, {1})' }],
+  'a function with its module in a message': [{ client: update, event: 'Room.update(id, &Enum.reverse/1)' }],
+  'text that a regex has cleaned': [{ event: 'user = Regex.replace(~r/ +/, user, "")' }],
+  'a function that the caller runs itself': [{ event: 'trim = fn name -> String.trim(name) end\n    user = Enum.map(user, trim)' }],
+  'a start that nothing calls': [{ client: 'def lobby, do: open(:lobby)' }],
+  'a terminate/2 that only logs': [{ init: traps, client: 'def terminate(reason, _users), do: IO.inspect(reason)' }],
+  'a terminate/2 that no supervisor runs': [{ client: announcing }],
+  'a listing for the shutdown': [{ client: keys, '  use Application': '  use Application\n  def prep_stop(_state), do: Room.ids()' }],
+  'a protocol of the project': [saving('user')],
+};
+
+for (const [name, [variant, ...parts]] of Object.entries(edited)) {
+  test(`edits: ${name}`, () => {
+    const { code, reason, conflicts } = outcomeOf(variant);
+    assert.ok(code, reason);
+    assert.deepEqual(conflicts, []);
+    for (const part of parts) assert.equal(code.includes(part.replace(/^!/, '')), !part.startsWith('!'), `${part}\n${code}`);
+  });
+}
+
+/** Each pattern matches the `LINE // MESSAGE` of one conflict. */
+const conflicting: Readonly<Record<string, readonly [Variant, ...RegExp[]]>> = {
+  'a listing for a request': [{ client: keys, mount: 'Room.ids()' }, /def ids.*only this node/],
+  'a dispatch': [{ event: 'Registry.dispatch(Rooms, id, & &1)' }, /^Registry\.dispatch.*only this node/],
+  "a request's count of the children": [
+    { mount: 'IO.puts(DynamicSupervisor.count_children(RoomSupervisor).active)' },
+    /count_children.*only this node/,
+  ],
+  'a sweep of the listed processes': [
+    { client: keys, 'lib/helper.ex': ticking('for id <- Room.ids(), do: Room.join(id, :bot)') },
+    /def ids.*only this node/,
+  ],
+  'the keys of another process': [{ mount: 'Registry.keys(Rooms, elem(Room.open(id), 1))' }, /^Registry\.keys.*node of the pid/],
+  'a stop by a plain supervisor call': [
+    { event: 'Supervisor.terminate_child(RoomSupervisor, user)' },
+    /^Supervisor.*the supervisor's name/,
+  ],
+  'a constant key with a value': [{ '{Rooms, id}}': '{Rooms, :room, id}}' }, /defp via.*constant key/],
+  'a server that shares the function for its name': [
+    { 'defp via': 'def via', 'lib/other.ex': other('', 'Room.via({:other, id})') },
+    /name: Room\.via.*shares the function/,
+  ],
+  'a server that is local on purpose, and shares that function': [
+    {
+      'defp via': 'def via',
+      'lib/other.ex': other('# netsplit:disable-for-next-line state-on-one-node -- a buffer', 'Room.via({:other, id})'),
+      mount: 'Other.open(id)\n    Other.add(id)',
+    },
+    /shares the function/,
+    /remove the comment/,
+  ],
+  listeners: [{ 'name: Rooms': 'name: Rooms, listeners: [Log]' }, /listeners.*their own node/],
+  'a registry that is passed on': [{ boot: 'Metrics.watch(Rooms)' }, /^Metrics\.watch/],
+  'a quote': [{ client: 'defmacro count, do: quote(do: Registry.count(Rooms))' }, /defmacro.*`quote`/],
+  'a template': [{ client: 'def size(assigns), do: ~H"{Registry.count(Rooms)}"' }, /~H.*template/],
   'a supervisor in the registry': [
     { client: 'def tasks(id), do: Task.Supervisor.start_link(name: via({:tasks, id}))' },
-    /Task\.Supervisor/,
+    /Task\.Supervisor.*once in the cluster/,
   ],
-  'a child at boot': [{ 'children = [': 'children = [\n      {Room, :lobby},' }, /:lobby.*another way/],
-  'children that are computed at boot': [{ boot: 'IO.inspect(Enum.map([1], &{Room, &1}))' }, /Enum\.map.*another way/],
-  'an open at boot': [{ 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' }, /:lobby.*without a request/],
-  'a start without a supervisor': [{ mount: 'Room.start_link(id)' }, /^Room\.start_link.*another way/],
-  'a restart that is computed': [{ 'use GenServer': 'use GenServer, restart: Settings.restart()' }, /Settings.*`restart`/],
-  'a reload': [{ init: 'Repo.get(Save, id)' }, /^Repo\.get.*stored state/],
-  'a reload after a message to itself': [
-    { init: 'send(self(), :load)', client: 'def handle_info(:load, [id]), do: {:noreply, Vault.fetch(id)}' },
-    /Vault.*stored state/,
-  ],
-  'a test of a restart': [
-    { 'test/room_test.exs': 'defmodule RoomTest do\n  test "restarts", do: Process.exit(elem(Room.open(1), 1), :kill)\nend\n' },
-    /"restarts".*expect a restart/,
-  ],
-  'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*not known/],
+  'an open at boot': [{ 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' }, /:lobby.*each node runs/],
+  'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*all nodes/],
   'subscribers in a registry': [
     { server: 'Registry.dispatch(Fans, 1, & &1)', mount: 'Registry.register(Fans, 1, nil)' },
-    /dispatch.*not known/,
+    /dispatch.*all nodes/,
   ],
-  'a table that callers read': [{ server: ':ets.insert(:seen, {user})', mount: ':ets.tab2list(:seen)' }, /tab2list.*an ETS table/],
-  'a table that callers write': [{ server: ':ets.lookup(:invited, user)', mount: ':ets.insert(:invited, {id})' }, /insert.*an ETS table/],
+  'a table that callers read': [
+    { server: ':ets.insert(:seen, {user})', mount: ':ets.tab2list(:seen)' },
+    /^:ets\.insert/,
+    /^:ets\.tab2list/,
+  ],
+  'a table that callers write': [
+    { server: ':ets.lookup(:invited, user)', mount: ':ets.insert(:invited, {id})' },
+    /^:ets\.insert.*every node/,
+  ],
   'a named process that callers read': [
     { server: 'Agent.update(Scores, &[user | &1])', mount: 'Agent.get(Scores, & &1)' },
-    /^Agent\.update.*local to its node/,
+    /^Agent\.update.*local name/,
   ],
-  'a file': [{ server: 'File.write!("users", user)' }, /`File\.write!`/],
-  'an upload': [{ server: 'File.read!(user.photo)' }, /`File\.read!`/],
+  'a file': [{ server: 'File.write!("users", user)' }, /^File\.write!.*storage/],
+  'an upload': [{ server: 'File.read!(user.photo)' }, /^File\.read!.*storage/],
   'a process in another registry': [
     { 'lib/other.ex': other('', '{:via, Registry, {Others, id}}'), server: 'Other.add(user)' },
-    /def add.*local to its node/,
-  ],
-  'monotonic times': [{ server: 'System.monotonic_time()', event: 'System.monotonic_time()' }, /monotonic clock/],
-  'a deadline that a helper of the page reads': [
-    { server: 'Clock.now()', event: 'Clock.now()', 'lib/clock.ex': 'defmodule Clock do\n  def now, do: System.monotonic_time()\nend\n' },
-    /def now.*monotonic clock/,
+    /^Other\.add.*`Other` cluster-wide/,
   ],
   "the process's timer in a page": [
     { server: 'Process.send_after(self(), :end, 9)', event: 'Process.read_timer(socket.assigns.room.timer)' },
-    /^Process\.read_timer.*its own node/,
-  ],
-  'a graph in ETS': [{ server: ':digraph.add_vertex(hd(users), user)' }, /^:digraph.*not known/],
-  'subscribers in a named process': [
-    { server: 'GenServer.cast(Hub, {:publish, user})', mount: 'GenServer.cast(Hub, {:subscribe, self()})' },
-    /:publish.*local to its node/,
+    /^Process\.read_timer/,
   ],
   'a named process that forwards to subscribers': [
     {
@@ -345,28 +363,26 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
       mount: 'GenServer.cast(Helper, {:subscribe, socket.root_pid})',
       'lib/helper.ex': helper('def handle_cast({:publish, user}, pids), do: {:noreply, Enum.each(pids, &send(&1, user))}'),
     },
-    /:subscribe.*process `Helper`/,
+    /:publish.*`Helper` cluster-wide/,
   ],
-  'a page with a local name': [
-    { server: 'send(user, :joined)', mount: 'Process.register(self(), :"player_#{id}")' },
-    /^Process\.register.*this name/,
-  ],
+  'a page with a local name': [{ server: 'send(user, :joined)', mount: 'Process.register(self(), :"player_#{id}")' }, /^Process\.register/],
   'a table that a helper of the process writes': [
     {
       server: 'GenServer.start_link(Helper, user)',
       mount: ':ets.tab2list(:seen)',
       'lib/helper.ex': 'defmodule Helper do\n  use GenServer\n  def init(user), do: {:ok, :ets.insert(:seen, {user})}\nend\n',
     },
-    /tab2list.*an ETS table/,
+    /def init.*ETS/,
+    /^:ets\.tab2list/,
   ],
   'a local broadcast by a named process': [
     {
       server: 'GenServer.cast(Helper, user)',
       'lib/helper.ex': helper('def handle_cast(user, _), do: {:noreply, Phoenix.PubSub.local_broadcast(PubSub, "room", user)}'),
     },
-    /handle_cast.*not known/,
+    /handle_cast.*all nodes/,
   ],
-  'a timer on each node': [{ 'lib/helper.ex': ticking('Room.join(id, :bot)') }, /:bot.*same process again/],
+  'a timer on each node': [{ 'lib/helper.ex': ticking('Room.join(id, :bot)') }, /:bot.*each node would change/],
   "a stop when a node's last viewer leaves": [
     {
       client: closing,
@@ -375,78 +391,23 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
     },
     /Viewers.*only one node/,
   ],
-  'a stop that resets the process': [{ client: closing, event: 'Room.close(id)' }, /def close.*after this stop/],
-  'a message that resets the process': [
-    {
-      client: 'def reset(id), do: GenServer.cast(via(id), :reset)\n  def handle_cast(:reset, users), do: {:stop, :normal, users}',
-      event: 'Room.reset(id)',
-    },
-    /def handle_cast.*after this stop/,
-  ],
-  'a timer that resets the process': [
-    { client: 'def handle_info(:round_over, users), do: {:stop, :normal, users}' },
-    /:round_over.*this stop/,
-  ],
-  'a stop when something is empty': [{ client: stopsIf('users == []') }, /^if users.*this stop/],
-  'a stop when time has passed': [{ client: stopsIf(abandoned.replace(' and ', ' or ')) }, /^if users.*this stop/],
-  'a stop of an abandoned process that a visitor does not look up': [
-    {
-      client: stopsIf(abandoned),
-      '{:ok, _pid} = Room.open(id)': 'Room.join(id, :guest)',
-      event: 'Room.open(id)\n    Room.join(id, :host)',
-      'def handle_event("join"': 'def handle_event("x", id, _), do: Room.join(id, 1)\n  def handle_event("join"',
-    },
-    /^if users.*this stop/,
-  ],
-  'an abnormal exit of a transient process': [{ ...transient, server: 'if user == :again, do: exit(:reset)' }, /:again.*this stop/],
-  "a caller's presence": [
-    { server: 'Presence.update(user, "room", 1, %{})', mount: 'Room.join(id, self())' },
-    /`Presence\.update`.*not known/,
-  ],
-  'a reset by a request that does not start the process': [
-    { client: closing, mount: 'Room.join(id, :guest)', '{Room.join(id, user), socket}': '{Room.close(id), socket}' },
-    /def close.*after this stop/,
-  ],
-  'a start just after a message that stops the process': [
-    {
-      ...transient,
-      client:
-        'def finish(id), do: GenServer.call(via(id), :finish)\n  def handle_call(:finish, _, users), do: {:stop, :normal, :ok, users}',
-      event: 'Room.finish(id)\n    Room.open(id)',
-    },
-    /^Room\.open.*still taken/,
-  ],
-  'a reply in a local cache': [{ mount: ':ets.insert(:replies, {id, Room.join(id, :guest)})' }, /^:ets\.insert.*a reply/],
-  'a local lock around a request': [{ mount: 'Mutex.under(Locks, id, fn -> Room.join(id, :guest) end)' }, /^Mutex.*a reply/],
-  'a named process between a page and the process': [
-    { 'lib/helper.ex': helper('def handle_call(id, _, state), do: {:reply, Room.join(id, :bot), state}') },
-    /:bot.*its own `Helper`/,
-  ],
-  'local state that only the starter makes': [
-    { [`[] -> ${start}`]: `[] ->\n        :ets.insert(:titles, {id})\n        ${start}` },
-    /^:ets\.insert.*node that starts/,
-  ],
-  'a local store in a function that the starter gives': [
-    { '{__MODULE__, id}': '{__MODULE__, {id, &Scores.record/1}}' },
-    /`Scores\.record`.*not known/,
-  ],
-  'presences that the process lists': [{ server: 'Presence.list("room")' }, /^Presence\.list.*just changed/],
-  'presences that the process updates': [
-    { server: 'for {pid, meta} <- Phoenix.Tracker.get_by_key(Presence, "room", user), do: Presence.update(pid, "room", user, meta)' },
-    /get_by_key.*just changed/,
-  ],
-  'a group that the process lists': [{ server: ':pg.get_members(:players)' }, /^:pg.*just changed/],
   'a stop when no presence is left': [
     { ...transient, client: closing, event: 'if Presence.list(id) == %{}, do: Room.close(id)' },
     /Presence\.list.*only one node/,
   ],
-  'a request that stops the listed processes': [
-    { ...transient, client: `${keys}\n  ${closing}`, event: 'Enum.each(Room.ids(), &Room.close/1)' },
-    /^Enum\.each.*cover all nodes/,
+  'a reply in a local cache': [{ mount: ':ets.insert(:replies, {id, Room.join(id, :guest)})' }, /^:ets\.insert.*the reply/],
+  'a local lock around a request': [{ mount: 'Mutex.under(Locks, id, fn -> Room.join(id, :guest) end)' }, /^Mutex.*a lock/],
+  'a named process between a page and the process': [
+    { 'lib/helper.ex': helper('def handle_call(id, _, state), do: {:reply, Room.join(id, :bot), state}') },
+    /:bot.*each node has its own/,
   ],
-  'a reset through a pid that the page keeps': [{ event: 'GenServer.stop(socket.assigns.room)' }, /^GenServer\.stop.*after this stop/],
-  'a request that asks the listed state machines to stop': [stateMachine(':stop'), /^Enum\.each.*cover all nodes/],
-  'a reset through a link': [{ server: 'Process.link(user)' }, /^Process\.link.*after this stop/],
+  'local state that only the starter makes': [
+    { [`[] -> ${start}`]: `[] ->\n        :ets.insert(:titles, {id})\n        ${start}` },
+    /^:ets\.insert.*only one node starts/,
+  ],
+  'a local store in a function that the starter gives': [{ '{__MODULE__, id}': '{__MODULE__, {id, &Scores.record/1}}' }, /`Scores`/],
+  'presences that the process lists': [{ server: 'Presence.list("room")' }, /^Presence\.list.*just changed/],
+  'a group that the process lists': [{ server: ':pg.get_members(:players)' }, /^:pg.*just changed/],
   'a table that outlives the process': [
     { server: ':ets.insert(:seen, {user})\n    :ets.lookup(:seen, user)' },
     /^:ets\.insert.*stays on one node/,
@@ -456,68 +417,56 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
       server: 'GenServer.call(Helper, {:add, user})',
       'lib/helper.ex': helper('def handle_call({:add, user}, _, users), do: {:reply, users, [user | users]}'),
     },
-    /^GenServer\.call\(Helper.*stays on one node/,
+    /^GenServer\.call\(Helper.*next time/,
   ],
-  'an open after an exit': [reopensOn('{:DOWN, _, _, _, {:shutdown, id}}'), /:DOWN.*still taken/],
-  'a lookup just after a stop': [
-    { ...transient, client: closing, event: 'Room.close(id)\n    Registry.lookup(Rooms, id)' },
-    /^Registry\.lookup.*still taken/,
-  ],
-  'a count just after a stop': [
-    { ...transient, client: closing, event: 'Room.close(id)\n    DynamicSupervisor.count_children(RoomSupervisor).active' },
-    /count_children.*still taken/,
-  ],
-  'keys that may be ids of a local database': [repo('SQLite3'), /^defmodule Repo.*its own database/],
+  'keys that may be ids of a local database': [repo('SQLite3'), /^use Ecto\.Repo/],
   'a count in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{System.unique_integer()}")' }, /^push_navigate.*address/],
   "a caller's stream of a file": [
     { event: 'user = socket.assigns.upload |> File.stream!() |> Stream.map(&String.trim/1)' },
-    /File\.stream!.*only on the node/,
+    /`Stream\.map`/,
   ],
-  'a test that takes a name apart': [inTest('assert {:via, Registry, _} = Room.name(1)'), /^assert.*which registry/],
-  'a protocol': [
-    { server: 'Saving.save(user)', 'lib/saving.ex': 'defprotocol Saving do\n  def save(user)\nend\n' },
-    /`Saving\.save`.*not known/,
-  ],
-  Mnesia: [{ server: ':mnesia.dirty_write({:seen, user, 1})' }, /`:mnesia\.dirty_write`.*not known/],
-  'an unknown library': [{ server: ':gproc.send({:p, :l, :room}, user)' }, /`:gproc\.send`.*not known/],
-  'a cache': [{ server: 'Cachex.put(:seen, user, 1)' }, /`Cachex\.put`.*not known/],
-  SQLite: [{ ...repo('SQLite3'), server: 'Repo.insert(user)' }, /Repo\.insert`.*not known/],
-  'a module that is only named like a Repo': [
-    { server: 'Repo.insert(user)', 'lib/repo.ex': 'defmodule Repo do\n  def insert(row), do: :dets.insert(:rows, row)\nend\n' },
-    /insert`.*not known/,
-  ],
-  'a module that is computed': [{ server: 'user.store.save(user)' }, /^user\.store.*does not show/],
+  'a protocol': [{ server: 'Saving.save(user)', 'lib/saving.ex': 'defprotocol Saving do\n  def save(user)\nend\n' }, /`Saving`/],
+  Mnesia: [{ server: ':mnesia.dirty_write({:seen, user, 1})' }, /`:mnesia`/],
+  'an unknown library': [{ server: ':gproc.send({:p, :l, :room}, user)' }, /`:gproc`/],
+  SQLite: [{ ...repo('SQLite3'), server: 'Repo.insert(user)' }, /^use Ecto\.Repo/, /^Repo\.insert/],
+  'a module that is computed': [{ server: 'user.store.save(user)' }, /^user\.store.*the module/],
   'a module that the configuration replaces': [
     { ...store('user'), 'config/prod.exs': 'import Config\nconfig :app, store: Disk\n' },
-    /:store.*does not show/,
+    /:store.*the module/,
   ],
-  "a local store in a setting's default module": [store('ConCache.put(:seen, user, 1)'), /def save.*`ConCache\.put`/],
+  "a local store in a setting's default module": [store('ConCache.put(:seen, user, 1)'), /def save.*`ConCache`/],
   'a local store in a function that a caller sends': [
     { client: update, event: 'Room.update(id, &Cachex.put(:seen, user, &1))' },
-    /^Room\.update.*`Cachex\.put`/,
+    /this function/,
+    /`Cachex`/,
   ],
-  'a server that is named in a setting': [{ server: 'send(Application.get_env(:app, :hub), user)' }, /:hub.*local to its node/],
-  'a server that the code does not show': [{ server: 'GenServer.call(user.store, :save)' }, /user\.store.*local to its node/],
+  'a server that is named in a setting': [{ server: 'send(Application.get_env(:app, :hub), user)' }, /:hub.*local name/],
+  'a server that the code does not show': [{ server: 'GenServer.call(user.store, :save)' }, /user\.store.*local name/],
   'a table that the process and a page read through one function': [
     { server: ':ets.insert(:seen, {user})\n    seen()', client: 'def seen, do: :ets.tab2list(:seen)', mount: 'Room.seen()' },
-    /def seen.*an ETS table/,
+    /^:ets\.insert/,
+    /^def seen/,
   ],
   'a setting that a page changes': [
     { server: 'Application.get_env(:app, :size)', mount: 'Application.put_env(:app, :size, id)' },
-    /put_env.*a setting/,
+    /put_env.*every node/,
   ],
   "a page that cancels the process's timer": [
     { server: 'Process.send_after(self(), :end, 9)', event: 'Process.cancel_timer(socket.assigns.room.timer)' },
-    /^Process\.cancel_timer.*its own node/,
+    /^Process\.cancel_timer/,
   ],
   "a caller's id from a counter": [{ event: 'user = %{id: System.unique_integer(), name: user}' }, /unique_integer.*only on the node/],
   "a caller's monotonic time": [{ event: 'user = {user, System.monotonic_time()}' }, /monotonic_time.*only on the node/],
-  'the pid in an unknown call': [{ '{:ok, _pid} = Room.open(id)': '{:ok, pid} = Room.open(id)\n    :recon.info(pid)' }, /^:recon.*the pid/],
+  'the pid in an unknown call': [{ '{:ok, _pid} = Room.open(id)': '{:ok, pid} = Room.open(id)\n    :recon.info(pid)' }, /^:recon.*a pid/],
   'a result for the starter alone': [
     { [`[] -> ${start}`]: `[] ->\n        {:ok, _} = ${start}\n        {:ok, :host}` },
     /start_child.*first/,
   ],
-  'a key from a counter': [{ 'Room.open(id)': 'Room.open({id, System.unique_integer()})' }, /unique_integer.*this count/],
+  'work after the start': [
+    { [`[] -> ${start}`]: `[] ->\n        {:ok, pid} = ${start}\n        {join(id, :host), pid}` },
+    /start_child.*first/,
+  ],
+  'a key from a counter': [{ 'Room.open(id)': 'Room.open({id, System.unique_integer()})' }, /unique_integer.*key random/],
   'a key from a counter, under another alias': [
     {
       'lib/rooms.ex': `defmodule Lobby do
@@ -526,33 +475,107 @@ const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
 end
 `,
     },
-    /unique_integer.*this count/,
+    /unique_integer.*key random/,
   ],
   'Process.info': [{ mount: 'Process.info(elem(Room.open(id), 1))' }, /^Process\.info.*raises/],
   'a timer for a caller': [{ server: 'Process.send_after(user, :tick, 9)' }, /^Process\.send_after.*raises/],
-  'work after the start': [
-    { [`[] -> ${start}`]: `[] ->\n        {:ok, pid} = ${start}\n        {join(id, :host), pid}` },
-    /start_child.*first/,
+  'several calls of one library': [
+    { server: 'Cachex.get(:seen, user)\n    Cachex.put(:seen, user, 1)' },
+    /^Cachex\.get.*and at 1 more place/,
   ],
-  'a start just after a stop': [{ event: 'GenServer.stop(socket.assigns.room)\n    Room.open(id)' }, /^Room\.open.*still taken/],
-  'a listing for a request and for a shutdown': [
-    { client: keys, mount: 'Room.ids()', '  use Application': '  use Application\n  def prep_stop(_state), do: Room.ids()' },
-    /prep_stop.*its own node/,
+  'a regex in a message': [{ event: 'user = %{user: user, filter: ~r/a/}' }, /~r.*source of this pattern/],
+  "an unknown library's value in a message": [{ event: 'user = {user, Image.open!(id)}' }, /`Image\.open!`/],
+  'a function in a reply': [{ '{:reply, :ok,': '{:reply, fn -> users end,' }, /^\{:reply.*this function/],
+  'a monotonic time in a reply': [
+    { '{:reply, :ok,': '{:reply, System.monotonic_time(),', event: 'System.monotonic_time()' },
+    /^System.*monotonic clock/,
   ],
+  'a terminate/2 with an effect': [{ init: traps, client: announcing }, /def terminate.*younger/],
+  "a local store in a protocol's implementation": [saving('Cachex.put(:seen, user, 1)'), /def save.*`Cachex`/],
+  'a scheduled change': [
+    {
+      client: 'def nudge, do: join(1, :bot)',
+      'config/config.exs': 'import Config\nconfig :app, Cron, jobs: [{"@daily", {Room, :nudge, []}}]\n',
+    },
+    /def nudge.*each node/,
+  ],
+  'an ignored result of register': [
+    { ', name: via(id))': ')', init: 'Registry.register(Rooms, id, nil)' },
+    /^Registry\.register.*already_registered/,
+  ],
+  'an old OTP': [{ '.tool-versions': 'erlang 24.3\n' }, /erlang.*OTP 25/],
+};
+
+for (const [name, [variant, ...patterns]] of Object.entries(conflicting)) {
+  test(`has a conflict: ${name}`, () => {
+    const { conflicts, reason } = outcomeOf(variant);
+    assert.equal(conflicts.length, patterns.length, reason ?? conflicts.join('\n'));
+    for (const [at, pattern] of patterns.entries()) assert.match(conflicts[at] ?? '', pattern);
+  });
+}
+
+const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
+  'a computed atom': [{ '{:via, Registry, {Rooms, id}}': ':"room_#{id}"' }, /defp via.*unique `Registry`/],
+  'a registry from a setting': [{ '{Rooms, id}}': '{Application.get_env(:app, :rooms), id}}' }, /defp via.*which `Registry`/],
+  'a child at boot': [{ 'children = [': 'children = [\n      {Room, :lobby},' }, /:lobby.*plain `Supervisor`/],
+  'a plain supervisor': [{ 'DynamicSupervisor.start_child': 'Supervisor.start_child' }, /start_child.*plain `Supervisor`/],
+  'several extra arguments': [{ 'name: RoomSupervisor': 'name: RoomSupervisor, extra_arguments: [1, 2]' }, /RoomSupervisor.*at most one/],
+  'no full mesh': [{ 'rel/vm.args.eex': '-connect_all false\n' }, /connect_all.*does not span/],
+  'hidden nodes': [{ 'rel/vm.args.eex': '-hidden\n' }, /hidden.*does not span/],
+  Partisan: [{ '{:libcluster, "~> 3.5"}': '{:partisan, "~> 5.0"}' }, /partisan.*transport/],
+  'a library': [{ 'app: :app,': 'app: :app, package: [licenses: ["MIT"]],' }, /package.*library/],
 };
 
 for (const [name, [variant, pattern]] of Object.entries(refused)) {
-  test(`refuses: ${name}`, () => {
+  test(`has no edit: ${name}`, () => {
     const { code, reason = '' } = outcomeOf(variant);
     assert.equal(code, undefined);
     assert.match(reason, pattern);
   });
 }
 
-test('the caveat names what stays local, and offers discovery only if nothing connects the nodes', () => {
+const added = ({ after }: { after: Files }) => Object.keys(after).filter((name) => after[name]?.includes('def register_name'));
+
+test('the module replaces no file, and a second edit uses it', () => {
+  const first = outcomeOf({
+    'lib/app/cluster_registry.ex': 'defmodule App.Nodes do\nend\n',
+    'lib/other.ex': other('', '{:via, Registry, {Others, id}}'),
+    mount: 'Other.open(id)\n    Other.add(id)',
+  });
+  assert.deepEqual(added(first), ['lib/app/room_cluster_registry.ex']);
+  const second = editOf(first.after, 'lib/other.ex');
+  assert.deepEqual(added(second), added(first));
+  assert.match(second.after['lib/other.ex'] ?? '', /\{:via, App\.RoomClusterRegistry, \{Others, id\}\}/);
+});
+
+test('in an umbrella, the module goes where all its callers reach it', () => {
+  const mix = (name: string, deps: string) =>
+    `defmodule ${name}.MixProject do\n  use Mix.Project\n  def project, do: [app: :${name.toLowerCase()}, deps: [${deps}]]\nend\n`;
+  const umbrella = (gameDeps: string): Files => ({
+    'mix.exs': 'defmodule All.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend\n',
+    'apps/core/mix.exs': mix('Core', ''),
+    'apps/core/lib/find.ex': 'defmodule Find do\n  def room(id), do: Registry.lookup(Rooms, id)\nend\n',
+    'apps/game/mix.exs': mix('Game', gameDeps),
+    ...Object.fromEntries(['lib/app.ex', path, 'lib/page.ex'].map((name) => [`apps/game/${name}`, base[name] ?? ''])),
+  });
+  const below = editOf(umbrella('{:core, in_umbrella: true}'), `apps/game/${path}`);
+  assert.deepEqual([added(below), below.conflicts], [['apps/core/lib/core/cluster_registry.ex'], []]);
+  const apart = editOf(umbrella(''), `apps/game/${path}`);
+  assert.deepEqual(added(apart), ['apps/game/lib/game/cluster_registry.ex']);
+  assert.match(apart.conflicts.join(), /^def room.*depend on that of `Game\.ClusterRegistry`/);
+});
+
+test("a listing's quick fix has a conflict if each node runs the listing by itself", () => {
+  const fixIn = (variant: Variant) => findingsIn(outcomeOf({ client: keys, ...variant }).after, path, [remaining])[0]?.suggestions?.()[0];
+  const forPage = fixIn({ mount: 'Room.ids()' });
+  assert.deepEqual([forPage?.edits.map(({ newText }) => newText), forPage?.conflicts], [['App.ClusterRegistry.select'], undefined]);
+  assert.match(fixIn({ 'lib/helper.ex': ticking('Room.ids()') })?.conflicts?.[0]?.message ?? '', /Each node runs this/);
+});
+
+test('the caveat is short, and offers discovery only if nothing connects the nodes', () => {
   const children = 'children = [\n      {Cluster.Supervisor, [[gossip: [strategy: Cluster.Strategy.Gossip]]]},';
-  const { caveat } = outcomeOf({ client: keys, 'lib/other.ex': other('', '__MODULE__'), 'children = [': children });
-  assert.match(caveat, /Still local to each node: the listing in `Room\.ids\/0`, `Other` and/);
-  assert.doesNotMatch(caveat, /discovery/);
-  assert.match(outcomeOf({}).caveat, /Nothing connects the nodes yet/);
+  assert.doesNotMatch(outcomeOf({ 'children = [': children }).caveat, /--kind cluster/);
+  const { caveat } = outcomeOf({});
+  assert.match(caveat, /runs once.*is silent.*younger copy.*--kind entity.*--kind cluster/);
+  assert.ok(caveat.split(' ').length <= 80, caveat);
 });

@@ -1,13 +1,16 @@
-/** Finds where a message goes. */
+/** Finds where a message goes, and which registry, supervisor or table a call names. */
 
 import { type CallSite, stepAt } from '../../../../analysis/calls/call-graph';
 import { nameFlow, type ProcessName } from '../../../../analysis/servers/process-names';
 import { serverModules } from '../../../../analysis/servers/servers';
 import { defineFlow } from '../../../../analysis/solver/flow';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
+import { withPath } from '../../../../analysis/values/flow/parts';
 import { settingReaders } from '../../../../analysis/values/known-functions';
-import { calledName } from '../../../../elixir/ir';
-import { callAt } from './obstacle';
+import { calledName, tagOf } from '../../../../elixir/ir';
+import type { Place } from '../../../../text/positions';
+import { type At, callAt } from './tie';
 
 /** Calls whose first argument is a server. */
 export const requestPattern = new RegExp(String.raw`^(?:(?:${serverModules.join('|')})\.(?:call|cast|stop|whereis)|Agent\.(?!start)\w+)$`);
@@ -20,7 +23,8 @@ export function targetIndexAt(site: CallSite): number | undefined {
   return /^:erlang\.(?:send_after|start_timer)$/.test(calls) ? 1 : undefined;
 }
 
-type Target = Pick<ProcessName, 'family'> & { readonly kind: ProcessName['kind'] | 'pid' };
+/** `at` is the expression that builds or looks up the name. */
+type Target = Pick<ProcessName, 'family' | 'isShared'> & { readonly kind: ProcessName['kind'] | 'pid'; readonly at?: Place };
 
 const targets = defineFlow<Target>('targets of messages', {
   ...nameFlow,
@@ -39,5 +43,20 @@ export function targetsAt(code: Code, site: CallSite): readonly Target[] {
   if (constant !== undefined && size === undefined) return [{ kind: 'atom', family: constant }];
   const call = callAt(code, site);
   const target = call?.e.args[index];
-  return call && target ? targets.into(call.file, target, code).sources.map(({ found }) => found) : [];
+  return call && target ? targets.into(call.file, target, code).sources.map(({ found, at }) => ({ ...found, at })) : [];
+}
+
+const atoms = defineFlow<string>('names of registries, supervisors and tables', {
+  from: (file, e, path) => path.length === 0 && (e.kind === 'alias' || e.kind === 'atom') && constantOf(file, e),
+  through(_, e, path) {
+    if (e.kind === 'tuple' && path.length === 0 && tagOf(e) !== 'via') return withPath([e.items[0]], []);
+    return e.kind === 'call' && /^:ets\.(?:new|whereis)$/.test(calledName(e)) ? withPath([e.args[0]], path) : undefined;
+  },
+});
+
+/** Returns the atoms that a value may be, or that a tuple starts with. Empty if the code does not show any. */
+export function atomsAt(code: Code, value: At | undefined): readonly string[] {
+  const constant = value && constantOf(value.file, value.e);
+  if (constant !== undefined) return [constant];
+  return value ? atoms.into(value.file, value.e, code).sources.map(({ found }) => found) : [];
 }

@@ -7,7 +7,7 @@ import { codeOf, replaceCode } from '../../../../lint/edits/code';
 import { withUnusedNamesRemoved } from '../../../../lint/edits/orphans';
 import type { SuggestedEdit } from '../../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../../text/positions';
-import type { At } from './obstacle';
+import type { At } from '../../analysis/rooms/tie';
 
 /** Returns the source of an expression, with the replacements inside it applied. */
 export type CodeAt = (e: Pick<Expr, 'range'>) => string;

@@ -2,13 +2,14 @@
 
 import { moduleWithFile } from '../../../../analysis/calls/callees';
 import { referencesTo } from '../../../../analysis/calls/references';
+import { hasClusterRegistryName } from '../../../../analysis/nodes/cluster-registry';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { parameterPatternsAt } from '../../../../analysis/values/flow/backward';
 import { type TracedUse, traceForward } from '../../../../analysis/values/flow/forward';
 import type { Selectors } from '../../../../analysis/values/flow/parts';
 import { type FileFacts, findFunction, functionClauseOf } from '../../../../elixir/facts';
 import type { Expr } from '../../../../elixir/ir';
-import type { At } from './obstacle';
+import type { At } from './tie';
 
 /** An expression that holds the value at `path`. */
 export type Holder = At & { readonly path: Selectors };
@@ -38,7 +39,7 @@ function holdersAfter(code: Code, file: FileFacts, { kind, by, e, path }: Traced
     const def = functionClauseOf(file, by)?.def;
     return def && referencesTo(code, file, def).map(([e, file]) => ({ file, e, path: e.kind === 'call' ? path : ['result', ...path] }));
   }
-  if (kind !== 'operand' || by.kind !== 'call') return undefined;
+  if (kind !== 'operand' || by.kind !== 'call' || hasClusterRegistryName(by.module)) return undefined;
   const home = moduleWithFile(code, file, by.module);
   const callee = home && findFunction(home.module, by.name, by.args.length);
   const parameters = callee && parameterPatternsAt(callee, by.args.indexOf(e), by.args.length);

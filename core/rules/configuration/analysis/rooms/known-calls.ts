@@ -1,29 +1,28 @@
 /** Whether a call of a library does the same on every node of this project. */
 
+import { hasClusterRegistryName } from '../../../../analysis/nodes/cluster-registry';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { type Step, utilityModules } from '../../../../analysis/summaries/summary';
 import { isSameOnAnyNode, repoModule, serverAdapterPattern, usesRepo } from '../../../../libraries/any-node';
 import { splitName } from '../../../../libraries/functions';
-import type { Place } from '../../../../text/positions';
 
-export const reposOf = (code: Code): readonly { readonly name: string; readonly adapter: string; readonly at: Place }[] =>
+export const reposOf = (code: Code): readonly { readonly name: string; readonly adapter: string; readonly path: string }[] =>
   code
     .filesWith([repoModule])
     .flatMap(({ path, modules }) =>
       modules.flatMap(({ name, uses }) =>
-        uses
-          .filter((use) => use.module === repoModule)
-          .map((use) => ({ name, adapter: use.options.adapter ?? '', at: { path, range: { start: 0, end: 0 } } })),
+        uses.filter((use) => use.module === repoModule).map((use) => ({ name, adapter: use.options.adapter ?? '', path })),
       ),
     );
 
-export function isKnownCall(code: Code, { calls, within = '' }: Step): boolean {
+export function isKnownCall(code: Code, { calls, within = '' }: Pick<Step, 'calls' | 'within'>): boolean {
   const { module } = splitName(calls);
-  if (isSameOnAnyNode(calls)) return true;
+  if (isSameOnAnyNode(calls) || hasClusterRegistryName(module)) return true;
   if (module === '') return importsOnlyUtilities(code, within);
   const repos = reposOf(code);
-  const isOfRepo = usesRepo(calls) || repos.some(({ name }) => name === module);
-  return isOfRepo && repos.length > 0 && repos.every(({ adapter }) => serverAdapterPattern.test(adapter));
+  const named = repos.filter(({ name }) => name === module);
+  const used = named.length === 0 && usesRepo(calls) ? repos : named;
+  return used.length > 0 && used.every(({ adapter }) => serverAdapterPattern.test(adapter));
 }
 
 /** A name that the project does not define is then one of a module without effects, such as that for queries. */

@@ -1,0 +1,168 @@
+/** Checks that no node acts on a shared room as if it were still its own. */
+
+import { type CallSite, callSiteOf, callSitesInFunction, stepAt } from '../../../../analysis/calls/call-graph';
+import { isInRequest } from '../../../../analysis/servers/server-calls';
+import { clauseKeyOf } from '../../../../analysis/solver/call-paths';
+import { roleOf } from '../../../../analysis/sources/file-role';
+import type { Code } from '../../../../analysis/summaries/project-code';
+import type { Summary } from '../../../../analysis/summaries/summary';
+import { conditionsOf } from '../../../../analysis/values/control-dependence';
+import { dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
+import { isDiscarded, patternsMatching } from '../../../../analysis/values/result-branches';
+import { ancestorPairsOf, functionClauseOf } from '../../../../elixir/facts';
+import { containsAtom, type Expr, hasPart } from '../../../../elixir/ir';
+import { laggingCalls, pageCalls } from '../../../../libraries/any-node';
+import { knownBehaviours } from '../../../../libraries/functions';
+import { isOneOf } from '../../../../text/one-of';
+import { functionsRunAt } from './called-names';
+import { finalUsesOf } from './holders';
+import { anyNodeTest, causeAt } from './local-ties';
+import type { Rooms } from './rooms';
+import { callsBefore, callsBelowSites, isAmong, isRunByName, pathsTo, sitesOf } from './server-code';
+import { stopsOf } from './stops';
+import { type At, callAt, type Tie, tie } from './tie';
+
+export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
+  const worksOnAnyNode = anyNodeTest(rooms);
+  const mayBeLocal = (site: CallSite): boolean =>
+    ![pageCalls, laggingCalls].some((calls) => calls.test(stepAt(site).calls)) && !worksOnAnyNode(site);
+  const stops = stopsOf(rooms);
+  for (const site of runByEachNode(rooms, rooms.starts))
+    yield tie(site, 'Start this on demand or accept `:already_started` here, since each node runs this start and only one gets the key.');
+  for (const site of runByEachNode(rooms, [...rooms.sends.flatMap(({ site, changesState }) => (changesState ? site : [])), ...stops]))
+    yield tie(site, 'Move this into the shared process or run it on one node, since each node would change or stop the same process.');
+  yield* serversBetween(rooms, stops);
+  yield* localReadsBeforeStops(rooms, stops, mayBeLocal);
+  yield* localLocks(rooms, mayBeLocal);
+  yield* repliesKeptLocally(rooms, mayBeLocal);
+  yield* localSetUp(rooms, mayBeLocal);
+  yield* ignoredRegistrations(rooms);
+}
+
+/**
+ * Returns the calls from which each node reaches one of `sites` by itself: all but those of a request, of a room, and of code that nothing
+ * runs. A sweep over a listing of its own node is right.
+ */
+function runByEachNode({ code, entries, registryCalls, supervisorCalls }: Rooms, sites: readonly CallSite[]): readonly CallSite[] {
+  const isOfRoom = isAmong(entries.filter((site) => site.function.behaviour));
+  const listings = [...registryCalls, ...supervisorCalls].filter(
+    ({ e }) => /^(?:Registry|\w*Supervisor)$/.test(e.module ?? '') && /^(?:select|match|which_children)$/.test(e.name),
+  );
+  const isListing = isAmong(sitesOf(listings));
+  const stopAt = (site: CallSite): boolean | undefined => {
+    const { name, behaviour } = site.function;
+    if (isInRequest(code, site) || isOfRoom(site) || callsBefore(code, site).some(isListing)) return false;
+    if (/^handle_(?:call|cast)$/.test(name)) return undefined;
+    return (behaviour !== undefined && !knownBehaviours.get(behaviour)?.per) || /^(?:|start_link|child_spec)$/.test(name) || undefined;
+  };
+  return pathsTo(code, sites, stopAt).flatMap(({ site, end }) => {
+    return end === 'found' || (end === 'uncalled' && isRunByName(code, site.function)) ? site : [];
+  });
+}
+
+/** A server with a local name may be a cache or a lock that kept its own node's copy in order. One that only sets up new rooms is not. */
+function serversBetween({ code, senders, starters, entries, others }: Rooms, stops: readonly CallSite[]): readonly Tie[] {
+  const [isOfRoom, starting] = [isAmong(entries), new Set(starters.map(clauseKeyOf))];
+  const isLocalServer = ({ module, name }: Summary): boolean =>
+    /^handle_(?:call|cast)$/.test(name) && others.some((other) => other.server.module === module && other.name.kind !== 'other');
+  return [...senders.filter((site) => !starting.has(clauseKeyOf(site))), ...pathsTo(code, stops).map(({ site }) => site)]
+    .filter((site) => isLocalServer(site.function) && !isOfRoom(site))
+    .map((site) => ({
+      ...tie(site, 'Check that this server need not be the only way to the shared process, since each node has its own.'),
+      cause: site.function.module,
+    }));
+}
+
+/** Returns the calls in a function whose results the expressions depend on. */
+const callsBehind = ({ file }: At, values: readonly Expr[]): readonly CallSite[] =>
+  values.flatMap((value) => [...dependenciesOf(file, value)]).flatMap((e) => (e.kind === 'call' && callSiteOf(file, e)) || []);
+
+const conditionsAround = ({ file, e }: At): readonly Expr[] => conditionsOf(file, e).map(([condition]) => condition);
+
+/** A node that sees no more users would stop the room for those of all nodes. */
+function localReadsBeforeStops({ code }: Rooms, stops: readonly CallSite[], mayBeLocal: (site: CallSite) => boolean): readonly Tie[] {
+  const isLocalRead = (site: CallSite): boolean => laggingCalls.test(stepAt(site).calls) || mayBeLocal(site);
+  return pathsTo(code, stops, (site) => isInRequest(code, site) || undefined).flatMap(({ site }) => {
+    const call = callAt(code, site);
+    // The clauses of the callee may branch on an argument.
+    const branching = functionsRunAt(code, site).some(({ heads }) => heads.length > 1) ? (call?.e.args ?? []) : [];
+    const deciding = call ? callsBehind(call, [...conditionsAround(call), ...branching]) : [];
+    const read = deciding.find((each) => callsBelowSites(code, [each]).some(isLocalRead));
+    return read
+      ? tie(read, 'Let the shared process decide when it stops, since this may see only one node and the stop affects the users of all.')
+      : [];
+  });
+}
+
+/** A library that runs a request for its caller may be a lock or a cache of one node. */
+function localLocks({ code, senders }: Rooms, mayBeLocal: (site: CallSite) => boolean): readonly Tie[] {
+  return senders
+    .flatMap((site) => callAt(code, site) ?? [])
+    .flatMap(({ file, e }) =>
+      [...ancestorPairsOf(file, e)].flatMap(
+        ([above, below]) => (above.kind === 'call' && below.kind === 'fn' && callSiteOf(file, above)) || [],
+      ),
+    )
+    .filter(mayBeLocal)
+    .map((site) => tie(site, 'Use a lock or cache that all nodes share, since this one does not hold back requests from other nodes.'));
+}
+
+function* repliesKeptLocally(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Iterable<Tie> {
+  const { code, sends } = rooms;
+  const replies = sends.flatMap(({ call }) => (/\.(?:call|get\w*)$/.test(stepAt(call).calls) && callAt(code, call)) || []);
+  for (const { file, by } of finalUsesOf(
+    code,
+    replies.map((call) => ({ ...call, path: [] })),
+  )) {
+    const site = by?.kind === 'call' ? callSiteOf(file, by) : undefined;
+    if (site && roleOf(file.path) === 'production' && mayBeLocal(site))
+      yield {
+        ...tie(site, 'Check that this does not keep the reply on one node, where it would miss what other nodes change.'),
+        cause: causeAt(rooms, site),
+      };
+  }
+}
+
+/** What goes with a start happened on every node, and now happens on one. */
+function* localSetUp(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Iterable<Tie> {
+  const { code, starts, starters, registryCalls } = rooms;
+  const [isStart, isOnPath, isOfRegistry] = [isAmong(starts), isAmong(starters), isAmong(sitesOf(registryCalls))];
+  const isLookup = (site: CallSite): boolean => isOfRegistry(site) || stepAt(site).calls === 'GenServer.whereis';
+  for (const { site, path } of pathsTo(code, starts)) {
+    const call = callAt(code, site);
+    if (!call) continue;
+    const tellsIfNew = !path.slice(1).some((below) => hidesWhoStarted(code, below));
+    const isAboutStart = (each: CallSite): boolean => (isOnPath(each) ? tellsIfNew : callsBelowSites(code, [each]).some(isLookup));
+    for (const each of callSitesInFunction(site.function)) {
+      const beside = stepAt(each).clause === stepAt(site).clause && !isOnPath(each) ? callAt(code, each) : undefined;
+      if (!beside || !(isStart(site) || callsBehind(beside, conditionsAround(beside)).some(isAboutStart))) continue;
+      const local = callsBelowSites(code, [each]).find(mayBeLocal);
+      if (local)
+        yield {
+          ...tie(each, 'Check that no other node needs what this sets up or reads, since only one node starts the process.'),
+          cause: causeAt(rooms, local),
+        };
+    }
+  }
+}
+
+/** Whether the function around the call has the same result for a process that it starts and one that runs already. */
+function hidesWhoStarted(code: Code, site: CallSite): boolean {
+  const call = callAt(code, site);
+  const clause = call && functionClauseOf(call.file, call.e)?.clause;
+  if (!clause) return false;
+  const findsRunning =
+    containsAtom(clause, 'already_started') || callsBefore(code, site).some((each) => /\.(?:lookup|whereis)$/.test(stepAt(each).calls));
+  const isMark = (e: Expr): boolean => e.kind === 'atom' && !isOneOf(e.value, 'ok', 'error', 'nil');
+  const results = resultsOf(clause.body).filter((result) => result.kind !== 'call');
+  return findsRunning && !results.some((result) => hasPart(result, isMark));
+}
+
+/** A room that registers itself must stop if its key is taken, and say why, or else its supervisor repeats the restart. */
+function* ignoredRegistrations({ registryCalls, members }: Rooms): Iterable<Tie> {
+  for (const { file, e } of registryCalls) {
+    const isOfRoom = e.kind === 'call' && members.some(({ server }) => server.path === file.path && server.range.start === e.callee.start);
+    if (isOfRoom && (isDiscarded(file, e) || !patternsMatching(file, e).some((pattern) => containsAtom(pattern, 'error'))))
+      yield tie({ file, e }, 'Return `{:stop, {:already_registered, pid}}` if the key is taken, since another node may have it.');
+  }
+}
