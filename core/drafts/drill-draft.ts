@@ -14,7 +14,7 @@ import { fileStemOf } from '../text/elixir';
 import type { Range } from '../text/positions';
 import type { LabFile } from '../workspace/protocol';
 import { leaderTestOf } from './leader-expression';
-import { type Draft, fileHeaderLines, isAlias, todo } from './placeholders';
+import { type Draft, fileHeaderLines, indented, isAlias, todo } from './placeholders';
 import { draftSecondNodeDrill } from './second-node';
 
 /** A finding's location and context. `module` is undefined outside a module, as in a config file. */
@@ -64,17 +64,12 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   if (module && !isAlias(module.name)) return undefined;
   const draft = drafters[rule.id]?.({ file, range, code, module, subject: module?.name ?? 'the application' });
   if (!draft) return undefined;
-  const { title, lines, helpers } = draft;
+  const { others = [], helpers } = draft;
+  const drills = [draft, ...others].flatMap(({ title, lines }) => [`drill "${title}" do`, ...indented(lines), 'end', '']);
+  const body = [...drills, ...(helpers ? [...helpers, ''] : [])];
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
-    text: [
-      ...fileHeaderLines(rule.id, 'drill', lines),
-      `drill "${title}" do`,
-      ...lines.map((line) => line && `  ${line}`),
-      'end',
-      ...(helpers ? ['', ...helpers] : []),
-      '',
-    ].join('\n'),
+    text: [...fileHeaderLines(rule.id, 'drill', body), ...body].join('\n'),
   };
 }
 

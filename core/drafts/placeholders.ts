@@ -5,7 +5,9 @@ import { drillVersionLine, elixirString } from '../text/elixir';
 export interface Draft {
   readonly title: string;
   readonly lines: readonly string[];
-  /** The lines of the functions that follow the drill. */
+  /** Further drills, which pass before the fix, and fail if it breaks something. */
+  readonly others?: readonly Pick<Draft, 'title' | 'lines'>[];
+  /** The lines of the functions that follow the drills. */
   readonly helpers?: readonly string[];
 }
 
@@ -13,6 +15,8 @@ export interface Draft {
 export const todo = (what: string): string => `raise(${elixirString(`TODO: ${what}`)})`;
 
 export const hasTodo = (text: string): boolean => text.includes('raise("TODO');
+
+export const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => line && `  ${line}`);
 
 /** Whether the module name is a literal alias. False if a macro computes it. */
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);

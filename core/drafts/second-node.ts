@@ -1,14 +1,16 @@
 /**
- * Drafts the drill of `state-on-one-node`. It names no registry, so the same file runs before and after a fix. It first tries its calls
- * on one node, and stops as inconclusive unless they work there.
+ * Drafts the drills of `state-on-one-node`. They name no registry, so the same file runs before and after a fix. The first shows the bug.
+ * The others pass before the fix, so `verify` calls a fix worse if it breaks them. Each is inconclusive unless its calls work on one node.
  */
 
 import { localStateOf } from '../analysis/servers/local-state';
 import { type Server, serversIn } from '../analysis/servers/servers';
 import type { Code } from '../analysis/summaries/project-code';
+import { registryServerModules } from '../libraries/functions';
 import type { Range } from '../text/positions';
-import { sampleText } from './drafted-call';
-import { type Draft, isAlias, todo } from './placeholders';
+import { sampleTexts } from './drafted-call';
+import { type Draft, indented, isAlias, todo } from './placeholders';
+import { isRestarted } from './restarts';
 import { finderOf, starterOf } from './server-api';
 
 export function draftSecondNodeDrill(code: Code, path: string, range: Range): Draft | undefined {
@@ -18,81 +20,154 @@ export function draftSecondNodeDrill(code: Code, path: string, range: Range): Dr
   const { module } = server;
   const starter = starterOf(code, server, state.name);
   const makesKey = starter ? starter.keyOfResult !== undefined : state.symptom === 'not found';
-  const start = starter?.text ?? todo(`start ${module} ${makesKey ? 'and return its key' : `for the key ${sampleText}`}`);
-  const key = starter?.key ?? sampleText;
-  if (!makesKey && !starter?.insertsRows) return oneProcessDraft(server, start, key);
-  const find = finderOf(code, server, state.name) ?? todo(`find or read ${module} by key`);
-  return foundElsewhereDraft(server, start, makesKey ? (starter?.keyOfResult ?? 'created') : key, find);
-}
-
-/** For a starter that takes the key. */
-function oneProcessDraft(server: Server, start: string, key: string): Draft {
-  const { module } = server;
-  const named = key.startsWith('raise(') ? module : `${module} ${key}`;
-  return draftOf(server, `${module} is one process for each key`, [
-    `open = fn node -> attempt(fn -> on(node, ${start}) end) end`,
-    '',
-    ...startLines(server, 'open.(:a)'),
-    '',
-    'again = open.(:a)',
-    'if running() != first, do: raise("A second call on a started or ended a process, so this key does not name one.")',
-    '',
-    'on_b = open.(:b)',
-    'last = running()',
-    'if first -- last != [], do: raise("The process on a has exited.")',
-    '',
-    `assert last == first, ~s(${named} runs on both a and b)`,
-    `assert outcome(on_b) == outcome(again), ~s(${named} runs on a, but opening it on b gives #{inspect(on_b)})`,
-  ]);
-}
-
-/** For a starter that makes the key, or cannot be called twice. */
-function foundElsewhereDraft(server: Server, start: string, key: string, find: string): Draft {
-  const { module } = server;
-  return draftOf(server, `${module} is found from another node`, [
-    `find = fn node, key -> attempt(fn -> on(node, ${find}) end) end`,
-    '',
-    ...startLines(server, `attempt(fn -> on(:a, ${start}) end)`),
-    '',
-    `key = ${key}`,
-    'on_b = find.(:b, key)',
-    'on_a = find.(:a, key)',
-    '',
-    'if outcome(on_a) in [nil, false, :error, :failed, outcome(find.(:a, "missing"))],',
-    '  do: raise("Even on a, the call does not show that the process runs: #{inspect(on_a)}")',
-    '',
-    `assert outcome(on_b) == outcome(on_a), "${module} #{inspect(key)} runs on a, but b does not find it"`,
-  ]);
-}
-
-const startLines = ({ module }: Server, start: string): readonly string[] => [
-  'others = running()',
-  `created = ${start}`,
-  'first = running()',
-  `if first -- others == [], do: raise("The call started no ${module}: #{inspect(created)}")`,
-];
-
-function draftOf({ module, isAgent }: Server, title: string, steps: readonly string[]): Draft {
+  const canReopen = !makesKey && !starter?.insertsRows;
+  const start = starter?.text ?? todo(`start ${module} ${makesKey ? 'and return its key' : 'for key'}`);
+  const [key, otherKey] = starter?.keys ?? sampleTexts;
+  const find = canReopen ? undefined : (finderOf(code, server, state.name) ?? todo(`find or read ${module} by key`));
+  const argument = makesKey ? '' : ', key';
+  const startOnA = `start(:a${makesKey ? '' : ', key()'})`;
+  const others = [...(isRestarted(code, server) ? [crashDrill(module, startOnA)] : []), ...(canReopen ? [healDrill(module)] : [])];
   return {
-    title,
-    lines: ['nodes 2', '', '# A `raise` makes the drill inconclusive.', 'steps do', ...steps.map((line) => line && `  ${line}`), 'end'],
+    ...(canReopen
+      ? oneProcessDrill(module)
+      : foundElsewhereDrill(module, startOnA, makesKey ? (starter?.keyOfResult ?? 'created') : 'key()')),
+    others,
     helpers: [
-      'defp running, do: on([:a, :b], processes()) |> Enum.concat() |> Enum.sort()',
+      ...(makesKey ? [] : [`defp key, do: ${key}`, ...(canReopen ? [`defp other_key, do: ${otherKey}`] : []), '']),
+      `defp open(node${argument}), do: attempt(fn -> on(node, ${start}) end)`,
+      ...(find ? [`defp find(node, key), do: attempt(fn -> on(node, ${find}) end)`] : []),
       '',
-      'defp processes do',
-      `  Enum.filter(Process.list(), &match?({${module}, ${isAgent ? '_' : ':init'}, _}, :proc_lib.translate_initial_call(&1)))`,
-      'end',
-      '',
-      'defp attempt(call) do',
-      '  call.()',
-      'catch',
-      '  kind, reason -> {:failed, Exception.format_banner(kind, reason)}',
-      'end',
-      '',
-      '# An answer without its data: `:ok` for `{:ok, pid}`.',
-      'defp outcome(answer) when is_tuple(answer) and is_atom(elem(answer, 0)), do: elem(answer, 0)',
-      'defp outcome(answer) when is_atom(answer) or answer == [], do: answer',
-      'defp outcome(_answer), do: :value',
+      ...commonHelpers(server, argument),
+      ...(others.length > 0 ? ['', ...waitHelper] : []),
+      ...(canReopen ? ['', ...libraryHelper] : []),
     ],
   };
 }
+
+const drillOf = (title: string, steps: readonly string[], comments: readonly string[]): Draft => ({
+  title,
+  lines: ['nodes 2', '', ...comments.map((line) => `# ${line}`), 'steps do', ...indented(steps), 'end'],
+});
+
+const raiseComment = 'A `raise` makes the drill inconclusive.';
+
+/** For a starter that takes the key. */
+const oneProcessDrill = (module: string): Draft =>
+  drillOf(
+    `${module} is one process for each key`,
+    [
+      'start(:a, key())',
+      'first = running()',
+      '',
+      'again = open(:a, key())',
+      'if running() != first, do: raise("A second call on a started or ended a process, so this key does not name one.")',
+      '',
+      'on_b = open(:b, key())',
+      'last = running()',
+      'if first -- last != [], do: raise("The process on a has exited.")',
+      '',
+      `assert last == first, "${module} #{inspect(key())} runs on both a and b"`,
+      `assert outcome(on_b) == outcome(again), "${module} #{inspect(key())} runs on a, but opening it on b gives #{inspect(on_b)}"`,
+    ],
+    [raiseComment],
+  );
+
+/** For a starter that makes the key, or cannot be called twice. */
+const foundElsewhereDrill = (module: string, start: string, key: string): Draft =>
+  drillOf(
+    `${module} is found from another node`,
+    [
+      key.includes('created') ? `{created, _pids} = ${start}` : start,
+      `key = ${key}`,
+      'on_b = find(:b, key)',
+      'on_a = find(:a, key)',
+      '',
+      'if outcome(on_a) in [nil, false, :error, :failed, outcome(find(:a, "missing"))],',
+      '  do: raise("Even on a, the call does not show that the process runs: #{inspect(on_a)}")',
+      '',
+      `assert outcome(on_b) == outcome(on_a), "${module} #{inspect(key)} runs on a, but b does not find it"`,
+    ],
+    [raiseComment],
+  );
+
+const crashDrill = (module: string, start: string): Draft =>
+  drillOf(
+    `${module} is back after a crash`,
+    [
+      `{_created, [pid | _]} = ${start}`,
+      'first = running()',
+      'on(:a, Process.exit(pid, :kill))',
+      'give_time(fn -> running() -- first != [] end)',
+      '',
+      `assert running() -- first != [], "${module} is not restarted after a crash"`,
+    ],
+    ['A fix must not take away its restarts.'],
+  );
+
+/** Each node has one of the older processes, since a registry may choose by the nodes' names. With a local name, all copies stay. */
+const healDrill = (module: string): Draft =>
+  drillOf(
+    `${module} outlives a younger copy at a heal`,
+    [
+      '{_, on_a} = start(:a, key())',
+      '{_, on_b} = start(:b, other_key())',
+      'older = Enum.reject(on_a ++ on_b, &on(node(&1), in_syn_or_horde?(&1)))',
+      'first = running()',
+      '',
+      'cut(:a)',
+      'open(:b, key())',
+      'open(:a, other_key())',
+      'heal()',
+      'give_time(fn -> length(running()) <= length(first) end)',
+      '',
+      '# A process that stops when it is idle is soon followed by its copy.',
+      'give_time(fn -> older -- running() == [] or running() -- first == [] end)',
+      'replaced = if running() -- first == [], do: [], else: older -- running()',
+      '',
+      'assert replaced == [],',
+      `       "The heal kept the younger ${module}. This drill suits state that lives only in the process, and can be deleted otherwise"`,
+    ],
+    ['Two libraries choose the survivor themselves. Their processes are exempt, and must reload their state.'],
+  );
+
+const commonHelpers = ({ module, isAgent }: Server, argument: string): readonly string[] => [
+  '# Returns the answer, and the new processes.',
+  `defp start(node${argument}) do`,
+  '  others = running()',
+  `  created = open(node${argument})`,
+  '  pids = running() -- others',
+  `  if pids == [], do: raise("The call started no ${module}: #{inspect(created)}")`,
+  '  {created, pids}',
+  'end',
+  '',
+  'defp running, do: on([:a, :b], processes()) |> Enum.concat() |> Enum.sort()',
+  '',
+  'defp processes do',
+  `  Enum.filter(Process.list(), &match?({${module}, ${isAgent ? '_' : ':init'}, _}, :proc_lib.translate_initial_call(&1)))`,
+  'end',
+  '',
+  'defp attempt(call) do',
+  '  call.()',
+  'catch',
+  '  kind, reason -> {:failed, Exception.format_banner(kind, reason)}',
+  'end',
+  '',
+  '# An answer without its data: `:ok` for `{:ok, pid}`.',
+  'defp outcome(answer) when is_tuple(answer) and is_atom(elem(answer, 0)), do: elem(answer, 0)',
+  'defp outcome(answer) when is_atom(answer) or answer == [], do: answer',
+  'defp outcome(_answer), do: :value',
+];
+
+const waitHelper = [
+  '# Waits until the check holds, for about five seconds at most.',
+  'defp give_time(check), do: Enum.find(1..25, fn _ -> Process.sleep(200) && check.() end)',
+];
+
+const libraryHelper = [
+  'defp in_syn_or_horde?(pid) do',
+  '  (Process.info(pid, [:links, :monitored_by]) || [])',
+  '  |> Enum.flat_map(&elem(&1, 1))',
+  '  |> Enum.filter(&(is_pid(&1) and node(&1) == node()))',
+  `  |> Enum.any?(&(elem(:proc_lib.translate_initial_call(&1), 0) in [${registryServerModules.join(', ')}]))`,
+  'end',
+];

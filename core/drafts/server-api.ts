@@ -8,24 +8,31 @@ import { projectCallersByFunction, sitesLeadingTo } from '../analysis/solver/cal
 import { defineFlow } from '../analysis/solver/flow';
 import { roleOf } from '../analysis/sources/file-role';
 import type { Code } from '../analysis/summaries/project-code';
-import { bindingOf, type Path, parameterIndexOf } from '../analysis/values/bindings';
+import { bindingOf, parameterIndexOf } from '../analysis/values/bindings';
 import { argumentPassedBy, definitionOf, dependenciesOf, partOf, resultsOf } from '../analysis/values/data-flow';
 import { withPath } from '../analysis/values/flow/parts';
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, textOf } from '../elixir/facts';
-import { type Call, calledName, children, type Expr, tagOf, tupleItems } from '../elixir/ir';
+import { type Call, calledName, children, type Expr, keywordValue, tagOf, tupleItems } from '../elixir/ir';
 import { hasAnyEffect } from '../libraries/functions';
 import { isOneOf } from '../text/one-of';
-import { type DraftedCall, draftCall, isCallable } from './drafted-call';
+import { type DraftedCall, draftCall, isCallable, type KeyParameter } from './drafted-call';
+import { keywordReadFrom, keywordReadsIn } from './keyword-reads';
 import { hasTodo } from './placeholders';
 
 /** A function clause through which the key passes. */
 interface KeyHolder {
   readonly file: FileFacts;
   readonly owner: FunctionClause;
-  /** The parameters that the key is made of. `path` is the part of the parameter, such as an item of a message. */
-  readonly parameters: readonly { readonly index: number; readonly path: Path }[];
+  /** The parameters that the key is made of. */
+  readonly parameters: readonly KeyParameter[];
   /** Set if the function makes the key: the expression that reads it from the function's result, `created`. */
   readonly keyOfResult?: string;
+}
+
+/** An expression that is the key or a part of it, or else has that under `fields`, such as `.id`. */
+interface KeyPart {
+  readonly e: Expr;
+  readonly fields: string;
 }
 
 export interface Starter extends DraftedCall, Pick<KeyHolder, 'keyOfResult'> {
@@ -45,7 +52,8 @@ const keyVariables = defineFlow<{ readonly id: number; readonly fields: string }
   from(file, e, path) {
     if (!bindingOf(file, e) || !path.every((selector) => selector.startsWith('.'))) return undefined;
     const [owner, value] = [functionClauseOf(file, e), definitionOf(file, e)];
-    const hasParts = value.kind === 'list' || (isComposed(value) && !holderReturning(file, e, ''));
+    const isOptions = value.kind === 'list' || (path.length > 0 && (value.kind === 'binary' || calledName(value).startsWith('Keyword.')));
+    const hasParts = isOptions || (isComposed(value) && !holderReturning(file, e, ''));
     return owner && startsProcess(file, owner) && !hasParts && { id: e.id, fields: path.join('') };
   },
   through: (_, e, path) => (path.length === 0 && isComposed(e) ? withPath(children(e), []) : undefined),
@@ -66,13 +74,13 @@ export function starterOf(code: Code, server: Server, name: PlacedName): Starter
     const made = parts.every((part) => bindingOf(file, part) === bindingOf(file, e)) && holderReturning(file, e, fields);
     if (made) return made;
     // A new key that depends on a parameter, such as a name with a random suffix, is not that parameter.
-    return isEverNew && parts.some((part) => bindingOf(file, part)?.source.from !== 'parameter') ? [] : (holderOf(file, parts) ?? []);
+    return isEverNew && parts.some((part) => bindingOf(file, part)?.source.from !== 'parameter') ? [] : (holderOf(file, group) ?? []);
   });
-  const isWholeKey = variables.every(({ fields }) => fields === '');
+  const reads = code.gatherIn(server.path, keywordReadsIn);
   const starters = withCallers(code, nearest).flatMap((holder): readonly Starter[] => {
     const { file, owner, parameters, keyOfResult } = holder;
     if (!isCallable(file, owner)) return [];
-    const call = draftCall(code, file, owner, { indexes: parameters.map(({ index }) => index), isPlain: isWholeKey });
+    const call = draftCall(code, file, owner, parameters, reads);
     const insertsRows = leadsToEffect(code, { calls: `${owner.def.module.name}.${owner.def.name}` }, new Set(['inserts rows']));
     return [{ ...call, insertsRows, ...(keyOfResult && { keyOfResult }) }];
   });
@@ -96,7 +104,7 @@ export function finderOf(code: Code, server: Server, name: PlacedName): string |
     const key = call?.args[isLookup ? 1 : 0];
     if (!file || !key) return [];
     const isByKey = parameterIndexOf(file, key) === undefined && targetsOf(code, file.path, key.id).some(({ kind }) => kind === name.kind);
-    return isLookup || isByKey ? (holderOf(file, [key]) ?? []) : [];
+    return isLookup || isByKey ? (holderOf(file, [{ e: key, fields: '' }]) ?? []) : [];
   });
   const changes = [...startsOf(code, server.module), ...sends.flatMap(({ site, changesState }) => (changesState ? site : []))];
   const changing = new Set(sitesLeadingTo(changes, projectCallersByFunction(code)).map((site) => site.function));
@@ -104,18 +112,23 @@ export function finderOf(code: Code, server: Server, name: PlacedName): string |
     const summary = summaryAround(file, owner.clause.body);
     if (!key || more.length > 0 || !summary || !isCallable(file, owner) || changing.has(summary)) return [];
     if (summary.steps.some(({ calls }) => /\.(?:terminate_child|stop|exit|cast|send)$/.test(calls))) return [];
-    const { text } = draftCall(code, file, owner, { indexes: [key.index], isPlain: true, variable: 'key' });
+    const { text } = draftCall(code, file, owner, [key]);
     return hasTodo(text) ? [] : text;
   });
   return finders.find((text) => text.includes('?(')) ?? finders[0];
 }
 
-function holderOf(file: FileFacts, parts: readonly Expr[]): KeyHolder | undefined {
-  const bindings = new Set(parts.flatMap((part) => [...dependenciesOf(file, part)].map((e) => bindingOf(file, e))));
-  const owner = parts[0] && functionClauseOf(file, parts[0]);
-  const parameters = [...bindings].flatMap((binding) =>
-    binding?.source.from === 'parameter' && binding.source.clause === owner ? binding.source : [],
+function holderOf(file: FileFacts, parts: readonly KeyPart[]): KeyHolder | undefined {
+  const owner = parts[0] && functionClauseOf(file, parts[0].e);
+  const found = parts.flatMap(({ e, fields }) =>
+    [...dependenciesOf(file, e)].flatMap((use): readonly KeyParameter[] => {
+      const source = bindingOf(file, use)?.source;
+      if (source?.from !== 'parameter' || source.clause !== owner) return [];
+      const read = keywordReadFrom(file, use);
+      return [{ index: source.index, path: source.path, fields: `${read ? `.${read.name}` : ''}${fields}` }];
+    }),
   );
+  const parameters = [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
   return owner && parameters.length > 0 ? { file, owner, parameters } : undefined;
 }
 
@@ -161,14 +174,16 @@ function holdersCalling(code: Code, { file, owner, parameters, keyOfResult }: Ke
     const above = caller && call && functionClauseOf(caller, call);
     if (!above || above.def === def) return [];
     if (keyOfResult) return answersOf(above).includes(call) ? [{ file: caller, owner: above, parameters: [], keyOfResult }] : [];
-    const parts = parameters.flatMap(({ index, path }) => {
+    const parts = parameters.flatMap(({ index, path, fields }): readonly KeyPart[] => {
       const argument = def.callback ? call.args[index + 1] : argumentPassedBy(call, def, index);
       const part = argument && partOf(argument, path);
-      return part && bindingOf(caller, part) ? part : [];
+      const entry = keywordValue(part, fields.slice(1));
+      const passed = entry ? { e: entry, fields: '' } : part && { e: part, fields };
+      return passed && bindingOf(caller, passed.e) ? [passed] : [];
     });
     const [first] = parts;
     if (!first || parts.length < parameters.length) return [];
-    const isPassedOn = parts.every((part) => bindingOf(caller, part)?.source.from === 'parameter');
-    return (isPassedOn ? holderOf(caller, parts) : holderReturning(caller, first, '')) ?? [];
+    const isPassedOn = parts.every(({ e }) => bindingOf(caller, e)?.source.from === 'parameter');
+    return (isPassedOn ? holderOf(caller, parts) : holderReturning(caller, first.e, first.fields)) ?? [];
   });
 }

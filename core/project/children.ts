@@ -1,6 +1,6 @@
 /** Finds the modules in supervisors' child lists, following variables, list operations and helpers within the file. */
 
-import { bodiesOf, branchEndsOf, directDefinitionsOf } from '../analysis/values/data-flow';
+import { bodiesOf, branchEndsOf, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
 import { type Flow, traceBack } from '../analysis/values/flow/backward';
 import { type ValuePart, withPath } from '../analysis/values/flow/parts';
 import { collect, type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
@@ -38,10 +38,11 @@ export const childListFunctions: readonly string[] = [
 ];
 
 /** Returns the module that a child spec starts, and its argument. For a map spec or `worker/2`, `argument` is the whole argument list. */
-export function specPartsOf(spec: Expr): { readonly module: string; readonly argument: Expr | undefined } | undefined {
+export function specPartsOf(spec: Expr, file?: FileFacts): { readonly module: string; readonly argument: Expr | undefined } | undefined {
   if (spec.kind === 'call' && spec.name === 'child_spec')
     return spec.module && spec.module !== 'Supervisor' ? { module: spec.module, argument: spec.args[0] } : undefined;
-  const [module, argument] = moduleAndArguments(spec);
+  const [written, argument] = moduleAndArguments(spec);
+  const module = file && written?.kind === 'attribute' ? definitionOf(file, written) : written;
   return module?.kind === 'alias' ? { module: module.name, argument } : undefined;
 }
 

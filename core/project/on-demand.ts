@@ -2,9 +2,9 @@
 
 import type { Code } from '../analysis/summaries/project-code';
 import { parameterIndexOf } from '../analysis/values/bindings';
-import { definitionOf, resultsOf } from '../analysis/values/data-flow';
+import { definitionOf, resultsOf, resultsOfFunction } from '../analysis/values/data-flow';
 import { constantOf } from '../analysis/values/evaluation/evaluate';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
+import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, calledName, type Expr, keywordValue, tupleItems } from '../elixir/ir';
 import { functionsWithEffect, restartsOnOtherNode } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
@@ -72,7 +72,7 @@ export function parseChildSpec(file: FileFacts, spec: Expr): Pick<StartedChild, 
     const child = parseChildSpec(file, definitionOf(file, spec.args[0]));
     return child && { ...child, ...restartOptionOf(spec.args[1]) };
   }
-  const { module, argument } = specPartsOf(spec) ?? {};
+  const { module, argument } = specPartsOf(spec, file) ?? {};
   if (!module || (spec.kind === 'call' && spec.name !== 'child_spec') || tupleItems(spec).length > 2) return undefined;
   if (spec.kind !== 'map') return { module, ...(argument && { argument: argument.range }) };
   const first = argument?.kind === 'list' ? argument.items[0] : undefined;
@@ -87,4 +87,10 @@ export function parseChildSpec(file: FileFacts, spec: Expr): Pick<StartedChild, 
 export function restartOptionOf(options: Expr | undefined): { readonly restart?: string } {
   const restart = keywordValue(options, 'restart');
   return restart?.kind === 'atom' ? { restart: restart.value } : {};
+}
+
+export function restartModeOf(module: ModuleDef): string | undefined {
+  const spec = findFunction(module, 'child_spec', 1);
+  const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
+  return written.map((options) => restartOptionOf(options).restart).find((restart) => restart !== undefined);
 }

@@ -1,9 +1,40 @@
+import assert from 'node:assert/strict';
 import test from 'node:test';
 import { temporaryDirectory } from '../support/lab';
-import { followGuide } from '../support/rooms';
+import { netsplit } from '../support/race';
+import { followGuide, type Replacement, replaceIn, saveDraft } from '../support/rooms';
 import { copyGuests } from './guests';
 
 test('docs/second-node.md leads from the finding to Fixed, on the real LiveView and with the default scenarios', async () => {
   const cwd = temporaryDirectory();
   await followGuide(cwd, [], copyGuests(cwd, 'examples/rooms'));
 });
+
+const libraries: Readonly<Record<string, Record<'room' | 'application', readonly Replacement[]>>> = {
+  syn: {
+    room: [['{:via, Registry, {Rooms.Registry,', '{:via, :syn, {:rooms,']],
+    application: [['children = [', ':syn.add_node_to_scopes([:rooms])\n    children = [']],
+  },
+  horde: {
+    room: [['{:via, Registry,', '{:via, Horde.Registry,']],
+    application: [['{Registry,', '{Horde.Registry, members: :auto,']],
+  },
+};
+
+for (const [library, { room, application }] of Object.entries(libraries))
+  test(`the drafted drills pass with ${library}, which need not keep the older room`, async () => {
+    const cwd = temporaryDirectory();
+    const env = copyGuests(cwd, 'examples/rooms');
+    await saveDraft(cwd);
+    replaceIn(cwd, 'mix.exs', ['extra_applications: [', `extra_applications: [:${library}, `]);
+    replaceIn(cwd, 'lib/rooms/application.ex', ...application);
+    replaceIn(
+      cwd,
+      'lib/rooms/room.ex',
+      ...room,
+      ['GenServer.start_link(__MODULE__, name, name: via(name))', 'with({:error, {:already_started, _}} <- $&, do: :ignore)'],
+      ['{:error, {:already_started, room}} -> {:ok, room}', ':ignore -> {:ok, GenServer.whereis(via(name))}'],
+    );
+    const { stdout, stderr } = await netsplit(cwd, ['drill'], { env });
+    assert.match(stdout, /in_syn_or_horde\?\(\w+\) returned true[\s\S]*All 3 drills passed/, stdout + stderr);
+  });

@@ -3,27 +3,19 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { temporaryDirectory, writeProject } from '../support/lab';
+import { temporaryDirectory } from '../support/lab';
 import { netsplit } from '../support/race';
-import { copyRoomsWithoutHex, followGuide } from '../support/rooms';
+import { copyRoomsWithoutHex, followGuide, type Replacement, replaceIn, saveDraft } from '../support/rooms';
 
 const room = 'lib/rooms/room.ex';
 const finding = `${room}:11`;
 
 /** Returns a copy of the example, with replacements in its room that leave the finding at its line. */
-function rooms(...replacements: readonly (readonly [string, string])[]): string {
+function rooms(...replacements: readonly Replacement[]): string {
   const cwd = temporaryDirectory();
   copyRoomsWithoutHex(cwd);
-  edit(cwd, ...replacements);
+  replaceIn(cwd, room, ...replacements);
   return cwd;
-}
-
-function edit(cwd: string, ...replacements: readonly (readonly [string, string])[]): void {
-  for (const [before, after] of replacements) {
-    const text = readFileSync(path.join(cwd, room), 'utf8');
-    assert.ok(text.includes(before), before);
-    writeProject({ [room]: text.replace(before, after) }, cwd);
-  }
 }
 
 async function drill(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
@@ -33,6 +25,19 @@ async function drill(cwd: string, status: number, ...args: readonly string[]): P
 }
 
 test('docs/second-node.md leads from the finding to Fixed', () => followGuide(rooms(), ['--scenario', 'steps']));
+
+test('a :global name on a temporary child shares the room, but fails the drills of a crash and of a heal', async () => {
+  const cwd = rooms();
+  await saveDraft(cwd);
+  replaceIn(cwd, room, ['{:via, Registry,', '{:via, :global,'], ['use GenServer', 'use GenServer, restart: :temporary']);
+  const printed = await drill(cwd, 1);
+  assert.match(printed, /one process for each key\n +passed/);
+  assert.match(printed, /failed +steps .*Rooms\.Room is not restarted after a crash/);
+  assert.match(
+    printed,
+    /The heal kept the younger Rooms\.Room\. This drill suits state that lives only in the process, and can be deleted/,
+  );
+});
 
 test('a starter that makes the key: b does not find the room, until it has a cluster-wide name', async () => {
   const cwd = rooms(
@@ -44,9 +49,9 @@ test('a starter that makes the key: b does not find the room, until it has a clu
   assert.match(printed, /Add `--save`/);
   assert.equal(existsSync(path.join(cwd, 'test')), false);
 
-  await drill(cwd, 1, '--finding', finding, '--save');
-  edit(cwd, ['{:via, Registry,', '{:via, :global,']);
-  assert.match(await drill(cwd, 0), /The drill passed/);
+  await saveDraft(cwd);
+  replaceIn(cwd, room, ['{:via, Registry,', '{:via, :global,']);
+  assert.match(await drill(cwd, 0), /All 2 drills passed/);
 });
 
 test('a draft whose made-up key crashes the process is inconclusive', async () => {

@@ -1,6 +1,6 @@
 /** `examples/rooms`, and the guide that follows it. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { git } from '../cli/netsplit';
 import { shows, stepsOf } from './console-blocks';
@@ -11,6 +11,22 @@ export function copyRoomsWithoutHex(folder: string): void {
   cpSync('test/fixtures/rooms-without-hex', folder, { recursive: true });
   for (const file of ['.netsplit.json', '.gitignore', 'lib/rooms/application.ex', 'lib/rooms/room.ex', 'lib/rooms/room_live.ex'])
     cpSync(path.join('examples/rooms', file), path.join(folder, file));
+}
+
+export type Replacement = readonly [before: string, after: string];
+
+export function replaceIn(cwd: string, file: string, ...replacements: readonly Replacement[]): void {
+  for (const [before, after] of replacements) {
+    const text = readFileSync(path.join(cwd, file), 'utf8');
+    assert.ok(text.includes(before), before);
+    writeFileSync(path.join(cwd, file), text.replace(before, after));
+  }
+}
+
+/** Saves the drills of the room's finding. They do not run, since the draft is saved before the lab finds that it has no Elixir. */
+export async function saveDraft(cwd: string): Promise<void> {
+  await netsplit(cwd, ['drill', '--finding', 'lib/rooms/room.ex:11', '--save'], { env: { PATH: '' } });
+  assert.ok(existsSync(path.join(cwd, 'test/netsplit/rooms_room.drill.exs')));
 }
 
 export function commitAll(cwd: string): void {

@@ -18,7 +18,8 @@ export async function targetsOfPage(
 ): Promise<readonly TestItem[]> {
   const item = await itemWith(shown.item);
   const written = [item, item?.parent].find((each) => each && isFileBacked(each));
-  if (written) return [written];
+  // The other drills of a drafted file check that the fix breaks nothing.
+  if (written) return [isShownDrill(shown) && written.parent && isFileBacked(written.parent) ? written.parent : written];
   const { tool, name, file } = isShownDrill(shown)
     ? { tool: 'drill', name: shown.picture.name, file: unsavedDrillFile(context, shown.item) }
     : { tool: 'race', name: shown.scenario.name, file: shown.failure?.raceFile };

@@ -271,7 +271,7 @@ function gatherFromPortSuppliers(code: Code, port: FilePort, find: Find<unknown>
       return code.gatherAt(port.module, find);
     case 'argument':
       if (!/^(?:start_link|child_spec)$/.test(port.name)) return code.gatherCalling(`${port.module}.${port.name}`, find);
-      return where(String.raw`\{\s*MODULE,|\b${last}(?:\.${port.name}\b|,\s*as:)`);
+      return where(String.raw`\{\s*MODULE,|@\w+ MODULE|\b${last}(?:\.${port.name}\b|,\s*as:)`);
     case 'init':
       return where(String.raw`\.start(?:_link)?\(\s*MODULE`);
     case 'message':

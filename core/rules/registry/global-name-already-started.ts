@@ -16,7 +16,7 @@ import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { hasUnreachableNode, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
-import { parseChildSpec, type StartedChild, startedOnDemand } from '../../project/on-demand';
+import { parseChildSpec, restartModeOf, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import { exclusionOf } from '../../project/production';
 import type { ChildPlace, ProjectFacts } from '../../project/project';
 import type { NameTakenResult } from '../../project/usage/already-started';
@@ -31,7 +31,6 @@ import {
 } from '../../project/usage/cluster-names';
 import { type BootPath, bootPathOf } from './analysis/boot-path';
 import { missedLookupsIn } from './analysis/missed-lookups';
-import { restartModeOf } from './analysis/restarted-children';
 import {
   childrenWithSharedArgumentIn,
   conflictHandlingByModule,

@@ -1,9 +1,10 @@
-/** Tests the way from the squiggle of `state-on-one-node` to *Fixed*, on real nodes and without typing any code. */
+/** Tests the way from the squiggle of `state-on-one-node` to *Fixed*, on real nodes and without typing any code: directly, and through a conflict. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { git } from '../../cli/netsplit';
 import { labEnv, writeProject } from '../../support/lab';
-import { commitAll, copyRoomsWithoutHex } from '../../support/rooms';
+import { commitAll, copyRoomsWithoutHex, replaceIn } from '../../support/rooms';
 import { designPage as shown } from '../design-window';
 import { dialog, labTimeout } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
@@ -43,7 +44,7 @@ step('Apply the fix previews the edit of both files, with its cautions, and save
   await shown().getByRole('button', { name: 'Apply the fix' }).click();
   await workbench.page.locator('.quick-input-list').getByText('Register it once in the cluster').click();
   await workbench.previewTab.waitFor();
-  for (const text of ['application.ex', 'one of two copies is killed']) await workbench.preview.getByText(text).first().waitFor();
+  for (const text of ['cluster_registry.ex', 'the younger copy is then stopped']) await workbench.preview.getByText(text).first().waitFor();
   await workbench.picture('second-node-preview');
   for (const [name, design] of Object.entries(wizardLinks)) {
     const tab = workbench.page.getByRole('tab', { name: design });
@@ -53,17 +54,47 @@ step('Apply the fix previews the edit of both files, with its cautions, and save
   }
   await workbench.endPreview('Apply');
   await workbench.untilNotified('Nothing connects the nodes yet');
-  assert.match(saved('lib/rooms/room.ex'), /\{:via, :global, /);
-  assert.doesNotMatch(saved('lib/rooms/application.ex'), /Registry/);
+  assert.match(saved('lib/rooms/room.ex'), /\{:via, Rooms\.ClusterRegistry, /);
+  assert.match(saved('lib/rooms/cluster_registry.ex'), /^defmodule Rooms\.ClusterRegistry do/);
 });
 
-step('Verify my fix says Fixed', async () => {
+async function verifyUntilFixed({ asks }: { readonly asks: boolean }): Promise<void> {
   await workbench.page.getByRole('tab', { name: /^Drill/ }).click();
   await shown().getByRole('button', { name: 'Verify my fix' }).click();
-  await confirm();
-  await shown()
-    .getByText(/^Fixed: what failed at HEAD now passes/)
-    .first()
-    .waitFor(labTimeout);
+  if (asks) await confirm();
+  const verdict = shown().getByText(/^Fixed: what failed at HEAD now passes \(ran 3 drills/);
+  await verdict.first().waitFor({ state: 'hidden' });
+  await verdict.first().waitFor(labTimeout);
+}
+
+step('Verify my fix runs all drills of the file, and says Fixed', async () => {
+  await verifyUntilFixed({ asks: true });
   await workbench.picture('second-node-fixed');
+});
+
+step('with a listing, the preview shows a conflict, which has a quick fix after Apply Anyway', async () => {
+  git(folder, 'checkout', '-q', 'lib');
+  git(folder, 'clean', '-qf', 'lib');
+  replaceIn(folder, 'lib/rooms/room.ex', ['  @spec open(', '  def count, do: Registry.count(Rooms.Registry)\n\n$&']);
+  replaceIn(folder, 'lib/rooms/room_live.ex', ['name: name,', 'name: name, rooms: Room.count(),']);
+  await workbench.run('Notifications: Clear All Notifications');
+  await workbench.page.getByRole('tab', { name: /^room\.ex/ }).click();
+  await workbench.line('def count').waitFor();
+  await workbench.line('GenServer.start_link').getByText('via').click({ force: true });
+  await workbench.quickFix('Register it once in the cluster');
+  await workbench.preview.getByRole('region', { name: 'Conflicts' }).getByRole('link', { name: 'lib/rooms/room.ex:13' }).waitFor();
+  await workbench.picture('second-node-conflict');
+  await workbench.preview.getByRole('button', { name: 'Apply Anyway' }).click();
+  await workbench.previewTab.waitFor({ state: 'hidden' });
+
+  await workbench.messages().getByRole('button', { name: 'Go to Conflict' }).click();
+  await workbench.page.locator('.quick-input-list').getByText('lib/rooms/room.ex:13').click();
+  await workbench.line('def count').getByText('Registry').first().click({ force: true });
+  await workbench.quickFix('Cover all nodes');
+  await workbench.line('ClusterRegistry.count').waitFor();
+});
+
+step('Verify my fix says Fixed after the conflict too', async () => {
+  await verifyUntilFixed({ asks: false });
+  assert.match(saved('lib/rooms/room.ex'), /ClusterRegistry\.count\(/);
 });

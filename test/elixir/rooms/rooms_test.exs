@@ -30,6 +30,11 @@ defmodule RoomsTest do
       assert members.(b, id) == [a, b]
     end
 
+    [{crashed, _}] = call(cluster, a, Registry, :lookup, [Rooms.Names, :left])
+    call(cluster, a, Process, :exit, [crashed, :kill])
+    eventually!(fn -> match?([{pid, _}] when pid != crashed, call(cluster, a, Registry, :lookup, [Rooms.Names, :left])) end)
+    assert mount.(a, :left) == :ok
+
     supervisors = Enum.map(nodes, &whereis.(&1, Rooms.Supervisor))
     cluster = PeerCluster.cut(cluster, [a], [b])
     for node <- nodes, do: assert(mount.(node, :both) == :ok)
@@ -38,7 +43,7 @@ defmodule RoomsTest do
     running = &call(cluster, &1, DynamicSupervisor, :count_children, [Rooms.Supervisor]).active
     eventually!(fn -> running.(a) + running.(b) == 13 end)
     for node <- nodes, do: :ok = call(cluster, node, :global, :sync, [])
-    assert members.(a, :both) == members.(b, :both)
+    assert {members.(a, :both), members.(b, :both)} == {[a], [a]}
     assert {members.(b, :left), members.(a, :right)} == {[a], [b]}
     assert Enum.map(nodes, &whereis.(&1, Rooms.Supervisor)) == supervisors
   end

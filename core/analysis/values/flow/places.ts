@@ -171,7 +171,8 @@ export function storageReadOf(file: FileFacts, call: Call, path: Selectors, argu
 export const childArgumentsIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly (readonly Expr[])[]> => {
   const passed = new Map<string, (readonly Expr[])[]>();
   for (const e of file.exprs) {
-    const [module, second, third, other] = e.kind === 'tuple' ? e.items : [];
+    const [first, second, third, other] = e.kind === 'tuple' ? e.items : [];
+    const module = first?.kind === 'attribute' ? definitionOf(file, first) : first;
     if (module?.kind !== 'alias' || !second || other || isInProcessName(file, e)) continue;
     if (!third) for (const name of ['child_spec', 'start_link']) addToGroup(passed, `${module.name}.${name}/1`, [second]);
     else if (isAtom(second, 'start_link') && third.kind === 'list')

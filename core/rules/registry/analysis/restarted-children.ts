@@ -3,23 +3,16 @@
 import { type CallSite, callersOf, callSiteOf, stepAt, summaryKeyOf } from '../../../analysis/calls/call-graph';
 import { findOnSomeCallPath } from '../../../analysis/solver/call-paths';
 import { defineFlow } from '../../../analysis/solver/flow';
-import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { everything } from '../../../analysis/values/flow/parts';
-import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import { callsTo, collect, type FileFacts, moduleOf } from '../../../elixir/facts';
 import { keywordValue } from '../../../elixir/ir';
-import { parseChildSpec, restartOptionOf } from '../../../project/on-demand';
+import { parseChildSpec } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 
 const restartChildFunctions = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
 const startChildFunctions = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
 const monitorCallPattern = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
-
-export function restartModeOf(module: ModuleDef): string | undefined {
-  const spec = findFunction(module, 'child_spec', 1);
-  const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
-  return written.map((options) => restartOptionOf(options).restart).find((restart) => restart !== undefined);
-}
 
 /** Traces a value to the modules and atoms that name a child or a supervisor. A result of `which_children` gives `all`. */
 const childNameFlow = defineFlow<string>('names of children', {

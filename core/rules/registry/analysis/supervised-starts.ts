@@ -9,13 +9,12 @@ import { atomsIn, callsIn, callsTo, exprsAt, type FileFacts, findFunction, funct
 import { type Call, descendants, isAtom, labelOf } from '../../../elixir/ir';
 import { singletonModules } from '../../../libraries/functions';
 import { childListFunctions, childrenIn } from '../../../project/children';
-import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
+import { restartModeOf, type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { resultWhenNameTaken } from '../../../project/usage/already-started';
 import { lookupOf, nameSharingOf } from '../../../project/usage/cluster-names';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type Range } from '../../../text/positions';
-import { restartModeOf } from './restarted-children';
 
 /** Returns where supervisors list the module as a child, outside tests and singleton wrappers. Every node is assumed to start these. */
 export function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {

@@ -2,8 +2,8 @@ defmodule MyApp.ClusterRegistry do
   @moduledoc """
   Makes each key of a unique `Registry` unique among the connected nodes.
 
-  A process stays in the `Registry` and under the supervisor of its own node, and `:global` decides
-  which node has the key. Each function takes the arguments of its namesake in `Registry`,
+  A process stays in the `Registry` and under the supervisor of its own node, and `:global`
+  decides which node has the key. Each function takes the arguments of its namesake in `Registry`,
   `DynamicSupervisor` or `Process`. There is nothing to add to the supervision tree.
 
       {:via, MyApp.ClusterRegistry, {registry, key}}
@@ -300,7 +300,8 @@ defmodule MyApp.ClusterRegistry do
   # Leaves out the nodes that fail, such as one that is still booting.
   defp ask_all(module, function, args) do
     here = apply(module, function, args)
-    {results, _down} = :rpc.multicall(Node.list(), module, function, args, :infinity)
+    {results, down} = :rpc.multicall(Node.list(), module, function, args, :infinity)
+    if down != [], do: Logger.warning("A listing leaves out #{inspect(down)}: no connection")
     [here | Enum.reject(results, &match?({:badrpc, _reason}, &1))]
   end
 end
