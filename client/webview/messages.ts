@@ -1,6 +1,6 @@
 /** Messages between the webviews and the extension. They are plain data, validated by the receiver. */
 import type { Place } from '../../core/picture/types';
-import type { ProjectFacts } from '../../design/code/types';
+import type { GeneratedCode, ProjectFacts } from '../../design/code/types';
 import type { Trial } from './design/trial-state';
 
 /** A message from a page to the extension. `answers` is parsed like an answers file. */
@@ -15,6 +15,8 @@ export type ToExtension =
   | { readonly type: 'show-drill'; readonly text: string }
   | { readonly type: 'show-output' }
   | { readonly type: 'create-files' | 'simulate' | 'open'; readonly answers: unknown }
+  /** Asks for the code that fits the project. The answer repeats `id`. */
+  | { readonly type: 'plan'; readonly answers: unknown; readonly id: string }
   | { readonly type: 'save'; readonly answers: unknown; readonly origin?: string };
 
 /** What a design page knows of the saved decision that it was opened from. */
@@ -30,6 +32,7 @@ export type SerializedProjectFacts = Omit<ProjectFacts, 'files'> & { readonly fi
 /** A message from the extension to a page. */
 export type ToPage =
   | { readonly type: 'project'; readonly project: SerializedProjectFacts }
+  | { readonly type: 'code'; readonly id: string; readonly code: GeneratedCode }
   | { readonly type: 'trials'; readonly trials: readonly Trial[] }
   /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
   | ({ readonly type: 'answers'; readonly answers: unknown; readonly root?: string } & Reopened)
@@ -100,6 +103,7 @@ const requiredFieldByType: Readonly<Record<ToExtension['type'], 'text' | 'answer
   'show-drill': 'text',
   'show-output': undefined,
   'create-files': 'answers',
+  plan: 'answers',
   save: 'answers',
   simulate: 'answers',
   open: 'answers',
@@ -116,9 +120,15 @@ export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
   if (value.type === 'trials') return Array.isArray(value.trials) && value.trials.every(isRecord);
   if (value.type === 'run-status') return value.run === undefined || isRecord(value.run);
-  const needed = { project: 'project', answers: 'answers', simulation: 'scenario', investigation: 'shown', race: 'shown', drill: 'shown' }[
-    String(value.type)
-  ];
+  const needed = {
+    project: 'project',
+    code: 'code',
+    answers: 'answers',
+    simulation: 'scenario',
+    investigation: 'shown',
+    race: 'shown',
+    drill: 'shown',
+  }[String(value.type)];
   return needed !== undefined && isRecord(value[needed]);
 }
 

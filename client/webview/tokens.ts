@@ -1,6 +1,6 @@
 /** The tokens that tokens.css colours. A page has no parser, so they are found lexically. */
+import { literalRangesIn } from '../../core/elixir/tokens';
 import { languageOf } from '../../core/text/markdown';
-import { nextLiteral } from '../../design/code/source';
 
 interface Token {
   /** Undefined for plain text. */
@@ -22,7 +22,7 @@ export function tokensOf(path: string, text: string): readonly Token[] {
 
 function* elixirTokens(text: string): Generator<Token> {
   let at = 0;
-  for (let found = nextLiteral(text, 0); found; found = nextLiteral(text, at)) {
+  for (const found of literalRangesIn(text)) {
     yield* matchedTokens(text.slice(at, found.start), elixirPattern);
     yield { kind: text[found.start] === '#' ? 'comment' : 'string', text: text.slice(found.start, found.end) };
     at = found.end;

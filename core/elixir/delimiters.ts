@@ -12,6 +12,8 @@ export interface DelimiterScanResult {
   readonly depth: number;
   /** How many blocks are open at the end of the text, if nothing else is. */
   readonly missingEnds?: number;
+  /** What is open at the end of the text, outermost first. */
+  readonly open?: readonly OpenDelimiter[];
 }
 
 interface OpenDelimiter {
@@ -47,7 +49,8 @@ interface DelimiterScan {
 
 const unclosedError = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
 
-export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterScanResult {
+/** In a fragment, a closer that does not match ends the innermost delimiter, if there is one, and the scan goes on. */
+export function matchDelimiters(text: string, visit?: SpanVisitor, isFragment = false): DelimiterScanResult {
   const stack: OpenDelimiter[] = [];
   const scan: DelimiterScan = { text, stack, multiline: undefined };
   let depth = 0;
@@ -62,7 +65,8 @@ export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterSca
     if (open?.inside) readStringToken(scan, match, open);
     else {
       const problem = readCodeToken(scan, match, open);
-      if (problem) return { depth, problem };
+      if (problem && !isFragment) return { depth, problem };
+      if (problem) stack.pop();
     }
     if (open && stack.length < length) visit?.(open.inside ? 'literal' : 'group', open.at, position, stack.length);
     else if (visit && !open?.inside && match[0][0] === '#') visit('comment', match.index, position, length);
@@ -74,7 +78,7 @@ function resultAtEnd({ stack, multiline }: DelimiterScan, depth: number): Delimi
   const open = stack.at(-1);
   if (!open) return { depth };
   const problem = unclosedError(open.inside ? (multiline ?? open) : open);
-  return { depth, problem, ...(stack.every(({ closer }) => closer === 'end') && { missingEnds: stack.length }) };
+  return { depth, problem, open: stack, ...(stack.every(({ closer }) => closer === 'end') && { missingEnds: stack.length }) };
 }
 
 /** Handles an interpolation, an escape or the closer of the string or sigil `open`. */

@@ -3,6 +3,9 @@
 import { applyEdits, type Range } from '../text/positions';
 import { matchDelimiters } from './delimiters';
 
+/** The `line_length` of `mix format` unless a project sets one. */
+export const defaultWidth = 98;
+
 /** Returns the ranges of comments and documentation, in order. Everything after a mismatched delimiter counts as code. */
 export function proseRangesIn(text: string): readonly Range[] {
   const ranges: Range[] = [];
@@ -26,6 +29,26 @@ export const withBlankComments = (text: string): string =>
   withBlanks(
     text,
     proseRangesIn(text).filter(({ start }) => text[start] === '#'),
+  );
+
+/** The comments, strings and sigils of a fragment, in order. One that is not closed reaches to the end. */
+export function literalRangesIn(text: string): readonly Range[] {
+  const ranges: Range[] = [];
+  const add = (start: number, end: number) => {
+    while ((ranges.at(-1)?.start ?? -1) >= start) ranges.pop();
+    ranges.push({ start, end });
+  };
+  const { open } = matchDelimiters(text, (kind, start, end) => kind !== 'group' && add(start, end), true);
+  const unclosed = open?.find(({ inside }) => inside);
+  if (unclosed) add(unclosed.at, text.length);
+  return ranges;
+}
+
+/** Replaces comments with spaces, and strings and sigils with `x`, so that offsets stay valid. */
+export const withMaskedLiterals = (text: string): string =>
+  applyEdits(
+    text,
+    literalRangesIn(text).map((range) => ({ range, newText: (text[range.start] === '#' ? ' ' : 'x').repeat(range.end - range.start) })),
   );
 
 /** A name, number or group, followed by any fields, calls and lookups. `()` stands for a string or a pair of brackets. */

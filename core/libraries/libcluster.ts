@@ -193,6 +193,11 @@ const packageByForeignStrategy: ReadonlyMap<string, string> = new Map([
 export const packageOfStrategy = (name: string): string | undefined =>
   packageByForeignStrategy.get(name) ?? (strategies.has(name) ? 'libcluster' : undefined);
 
+/** The packages of which a strategy needs more than the usual version. Before 3.6.1, a packet from the network can stop the VM. */
+export const requirementsByStrategy: ReadonlyMap<string, Readonly<Record<string, string>>> = new Map([
+  ['Cluster.Strategy.Gossip', { libcluster: '~> 3.6 and >= 3.6.1' }],
+]);
+
 /** Maps strategy names that never existed to the real strategy that was probably meant. */
 export const inventedStrategies: ReadonlyMap<string, string> = new Map([
   ['Cluster.Strategy.DNS', 'Cluster.Strategy.DNSPoll'],

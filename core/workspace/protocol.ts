@@ -295,6 +295,9 @@ export const releaseSetupRequest = 'netsplit/releaseSetup';
 /** Request to the server: checks a change to the Mix project in a folder. `OutlookParams` → `ChangeOutlook`, or null. */
 export const outlookRequest = 'netsplit/outlook';
 
+/** Request to the server: calls a function of `design/show/planner.ts`. `{ call }` → its result, both as text. */
+export const planRequest = 'netsplit/plan';
+
 /** With `files`, the answer is for the project as it would be after that change. */
 export type ReleaseSetupParams = FileParams & Partial<OutlookParams>;
 

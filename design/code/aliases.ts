@@ -1,5 +1,5 @@
 /** Keeps a template's aliases valid when its placeholder names are replaced with the project's. */
-import { maskLiterals } from './source';
+import { withMaskedLiterals } from '../../core/elixir/tokens';
 
 const aliasPattern = /^( *)alias ([\w.]*\w)(?:\.\{([^}]*)\})?\n(\n?)/gm;
 const moduleRootPattern = /(?<![\w.:])[A-Z]\w*/g;
@@ -27,7 +27,7 @@ export function withSafeAliases(template: string, rename: (text: string) => stri
     return kept.length === 0 ? '' : `${kept.map((one) => `${indentation}alias ${one}\n`).join('')}${blank}`;
   });
   if (hiding.size === 0) return declared;
-  const code = maskLiterals(declared);
+  const code = withMaskedLiterals(declared);
   // A module name followed by `.function` counts as code even within a string, where the call may be interpolated.
   const isCode = (name: string, at: number) => code.startsWith(name, at) || /^\.[a-z]/.test(declared.slice(at + name.length));
   return declared.replace(moduleRootPattern, (name, at: number) => (isCode(name, at) && hiding.get(name)) || name);
@@ -35,6 +35,6 @@ export function withSafeAliases(template: string, rename: (text: string) => stri
 
 /** Returns the first segment of each module name in the template, before and after `rename`. */
 function moduleRootsIn(template: string, rename: (text: string) => string): readonly (readonly [string, string | undefined])[] {
-  const names = new Set([...(maskLiterals(template).match(moduleRootPattern) ?? []), 'MyApp.Repo', 'MyApp.PubSub']);
+  const names = new Set([...(withMaskedLiterals(template).match(moduleRootPattern) ?? []), 'MyApp.Repo', 'MyApp.PubSub']);
   return [...names].map((name) => [name, rename(name).split('.')[0]]);
 }

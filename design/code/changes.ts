@@ -1,5 +1,5 @@
 /** Compares generated code with the existing files, to tell the host which to create and which to edit. */
-import type { CodeFile, GeneratedCode } from './types';
+import type { CodeFile, GeneratedCode, PlanConflict } from './types';
 
 export interface Change extends CodeFile {
   /** The text that the file has now. */
@@ -28,6 +28,14 @@ export async function changesFor(
     differing: changed.filter(({ edit }) => !edit),
   };
 }
+
+/** The code with the edits that have conflicts among its files. */
+export function withProposals<Code extends Pick<GeneratedCode, 'files' | 'proposals'>>(code: Code): Code {
+  const { files, proposals = [] } = code;
+  return { ...code, proposals: [], files: [...new Map([...files, ...proposals].map((file) => [file.path, file])).values()] };
+}
+
+export const conflictText = ({ path, line, message }: PlanConflict): string => `\`${path}:${line + 1}\`: ${message}`;
 
 /** Says which generated files the project has with other content. */
 export function differenceText(paths: readonly string[]): string {

@@ -52,7 +52,7 @@ function nodeCountOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodes
 /** The strategy and its file, if it names nodes by IP address. A project that runs Raft already has settled its members' names. */
 function discoveryByAddress(discoveries: readonly Discovery[], project: ProjectFacts): string | undefined {
   const { dependencies } = project;
-  if (dependencies.includes('ra') || dependencies.includes('khepri') || prefersListedNodes(productionCodeOf(project))) return undefined;
+  if (dependencies.includes('ra') || dependencies.includes('khepri') || prefersListedNodes(project)) return undefined;
   const own = discoveries.filter((one) => !isDefaultTopology(one, project));
   if (own.some(({ dials }) => dials === 'pod')) return undefined;
   const topologies = own.filter(({ library }) => library === 'libcluster');

@@ -113,7 +113,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const hasRunners = needs && option !== 'libcluster' && project.dependencies.includes('flame');
   const ignored = unloadedSettingsOf(installed.files, project);
   if (ignored) return { ...empty, none: ignored };
-  const isUnchanged = installed.files.length === 0;
+  const isUnchanged = installed.files.length === 0 && !installed.proposals;
   // An earlier run may have added a package that is still not in mix.lock. Without a lock, only that run's code is evidence of it.
   const { locked } = project;
   const canTell = locked && (Object.keys(locked).length > 0 || isUnchanged || project.defined?.modules[empty.module] !== undefined);

@@ -1,11 +1,16 @@
 /** The `config` calls of a project, and how the settings of a recipe are added to them. */
-import { indentationAt, type Range } from '../../core/text/positions';
+import { ancestorsOf, type FileFacts } from '../../core/elixir/facts';
+import { containsLabel, type Expr, labelOf, pairsOf } from '../../core/elixir/ir';
+import { insertSettings, settingsEndIn } from '../../core/project/additions/settings';
+import { environmentBit, environmentsAt, environmentsOfPath } from '../../core/project/environment';
+import { applyEdits, contains } from '../../core/text/positions';
 import type { Draft } from './draft';
 import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
 import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guarded, otherGuardsIn } from './release-guard';
-import { asList, indented, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
+import { factsIn } from './syntax';
+import { indented, onOneLine } from './text';
 import type { ProjectFacts } from './types';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */
@@ -23,76 +28,36 @@ export interface Setting {
   readonly app: string;
   /** A module, or an atom without its colon. */
   readonly key: string;
-  /** The keyword items under the key. Empty unless the value is a literal keyword list. */
-  readonly options: readonly Range[];
-  /** The source range of the arguments or value after the key. */
-  readonly value: Range;
+  readonly file: FileFacts;
+  readonly value: Expr;
   /** Whether the setting applies only in the test environment. */
   readonly inTest: boolean;
   /** False if its file or a condition around it rules production out. */
   readonly inProduction: boolean;
 }
 
-/** Parses the `config` calls of a file. Skips overrides that apply only during a drill. */
+/** Reads the `config` calls of a file. Skips overrides that apply only during a drill. */
 export function settingsIn(path: string, text: string): readonly Setting[] {
-  const code = maskLiterals(text);
-  return [...code.matchAll(/(?<![\w.:@])config(?:\(\s*|[ \t]+)(?=:\w)/g)].flatMap(({ index, 0: head }) => {
-    const [first, second, ...rest] = splitTopLevel(code, statementFrom(code, index + head.length));
-    if (!first || !second || slice(text, enclosingLine(code, index)).includes(drillVariable)) return [];
-    const inTest = path.endsWith('/test.exs') || testCondition.test(slice(code, enclosingLine(code, index)));
-    const inProduction = !inTest && !path.endsWith('/dev.exs') && !isOutsideProduction(code, index);
-    const common = { path, app: slice(code, first).slice(1), inTest, inProduction };
-    const keywords = (items: readonly Range[]) =>
-      (items[0] && asList(code, items[0])?.items) ?? items.filter((item) => /^\w+[?!]?:\s/.test(slice(code, item)));
-    if (/^(?::\w+|[A-Z][\w.]*)$/.test(slice(code, second))) {
-      const key = withoutAliases(slice(code, second), code).replace(/^:/, '');
-      return [
-        { ...common, key, options: keywords(rest), value: { start: rest[0]?.start ?? second.end, end: (rest.at(-1) ?? second).end } },
-      ];
-    }
-    return keywords([second, ...rest]).map((item) => {
-      const [name = '', key = ''] = /^(\w+[?!]?):\s*/.exec(slice(code, item)) ?? [];
-      const value = { start: item.start + name.length, end: item.end };
-      return { ...common, key, options: listAt(code, value.start)?.items ?? [], value };
-    });
+  const file = factsIn(text, path);
+  const isForDrills = (e: Expr) => e.kind === 'if' && containsLabel(e.condition, new RegExp(drillVariable));
+  const isElse = (call: Expr, e: Expr) => e.kind === 'if' && e.alternative && contains(e.alternative.range, call.range);
+  return file.exprs.flatMap((call) => {
+    const [app, second, third] =
+      call.kind === 'call' && call.name === 'config' && (call.local || call.module === 'Config') ? call.args : [];
+    if (app?.kind !== 'atom' || !second || ancestorsOf(file, call).some((e) => isForDrills(e) && !isElse(call, e))) return [];
+    const environments = environmentsAt(file, call) & environmentsOfPath(path);
+    const [inTest, inProduction] = [environments === environmentBit('test'), (environments & environmentBit('prod')) !== 0];
+    return (third ? [{ key: second, value: third }] : pairsOf(second)).flatMap(({ key, value }) =>
+      key.kind === 'atom' || key.kind === 'alias' ? { path, file, app: app.value, key: labelOf(key), value, inTest, inProduction } : [],
+    );
   });
 }
 
-/** Matches `if config_env() == :test do` or `:test ->`. */
-const testCondition = /\bif\b.*==\s*:test\b|^\s*:test\s*->/;
-
-const environment = String.raw`[ (]+(?:config_env\(\)|Mix\.env(?:\(\))?|env) *`;
-const notProduction = String.raw`(?:== *:(?:dev|test)|!= *:prod|in \[(?::(?:dev|test),? *)+\])`;
-const productionBranch = new RegExp(String.raw`^\s*if${environment}== *:prod\)? do\b`);
-const otherBranch = new RegExp(
-  String.raw`^\s*(?:(?:if${environment}${notProduction}(?: and .*)?|unless${environment}== *:prod)\)? do\b|:(?:dev|test) *->)`,
-);
-
-/** Whether a block around `offset` runs only in development or tests. */
-function isOutsideProduction(code: string, offset: number): boolean {
-  const line = enclosingLine(code, offset);
-  if (line.end === 0) return false;
-  const head = slice(code, line);
-  const margin = indentationAt(code, line.end);
-  const opening =
-    code
-      .slice(0, line.start)
-      .match(new RegExp(String.raw`^${margin}\S.*`, 'gm'))
-      ?.at(-1) ?? '';
-  const isOutside = head.trim() === 'else' ? productionBranch.test(opening) : otherBranch.test(head);
-  return isOutside || isOutsideProduction(code, line.start + margin.length);
-}
-
-/** Returns the nearest line above `offset` with less indentation, or an empty range at the top level. */
-function enclosingLine(code: string, offset: number): Range {
-  const depth = indentationAt(code, offset).length;
-  let end = offset;
-  for (const line of code.slice(0, offset).split('\n').reverse()) {
-    if (line.trim() !== '' && line.search(/\S/) < depth) return { start: end - line.length, end };
-    end -= line.length + 1;
-  }
-  return { start: 0, end: 0 };
-}
+/** The file names of the `import_config` calls of a file. An interpolation is `#{}`, and a name that is no string is empty. */
+export const importsOf = ({ exprs }: FileFacts): readonly string[] =>
+  exprs.flatMap((e) =>
+    e.kind === 'call' && e.name === 'import_config' ? e.args.map((arg) => (arg.kind === 'string' ? labelOf(arg) : '')) : [],
+  );
 
 /** The `config` folder of a project. */
 export class Configuration {
@@ -111,9 +76,9 @@ export class Configuration {
   find(app: string, key: string): readonly Setting[] {
     return configPathsOf(this.project)
       .flatMap((path) => {
-        const text = this.draft.read(path) ?? '';
-        const elsewhere = otherGuardsIn(text, this.guard);
-        return settingsIn(path, text).filter(({ value }) => !elsewhere.some(({ start, end }) => start < value.start && value.start < end));
+        const { text } = this.draft.factsOf(path) ?? {};
+        const elsewhere = otherGuardsIn(text ?? '', this.guard);
+        return text ? settingsIn(path, text).filter(({ value }) => !elsewhere.some((range) => contains(range, value.range))) : [];
       })
       .filter((setting) => setting.app === app && setting.key === key);
   }
@@ -125,11 +90,12 @@ export class Configuration {
    */
   add(name: string, template: string, what: string): { readonly path: string; readonly text: string } {
     const forTests = name === 'test.exs';
-    const main = this.draft.read(`${this.folder}/config.exs`) ?? '';
-    const isInline = forTests && !/^[^#\n]*\bimport_config\b.*(?:env\(?\)?\}|"test)\.exs"/m.test(main);
+    const main = this.draft.factsOf(`${this.folder}/config.exs`);
+    const isInline = forTests && !(main && importsOf(main).some((one) => /(?:#\{\}|^test)\.exs$/.test(one)));
     const path = name === 'runtime.exs' ? runtimeConfigOf(this.project) : `${this.folder}/${isInline ? 'config.exs' : name}`;
     const existing = this.draft.read(path) ?? 'import Config\n';
-    const environment = /^use Mix\.Config/m.test(existing) ? 'Mix.env()' : 'config_env()';
+    const file = this.draft.factsOf(path);
+    const environment = file?.declarations.some(({ subject }) => subject === 'Mix.Config') ? 'Mix.env()' : 'config_env()';
     const blocks = template
       .trim()
       .split(/\n\n(?=#|config )/)
@@ -137,15 +103,16 @@ export class Configuration {
     const placed = (block: string) =>
       withLineBreaks((isInline ? `if config_env() == :test do\n${indented(block)}\nend` : block).replaceAll('config_env()', environment));
     const guard = name === 'runtime.exs' && canStopBoot(template) ? this.guard : undefined;
-    const applying = otherGuardsIn(existing, guard).reduce((rest, range) => rest.replace(slice(existing, range), ''), existing);
+    const applying = otherGuardsIn(existing, guard).reduce(
+      (rest, range) => rest.replace(existing.slice(range.start, range.end), ''),
+      existing,
+    );
     const isPresent = (block: string) => (guard ? [block, indented(block)] : [block]).some((form) => applying.includes(placed(form)));
     const written = (some: readonly string[]) => (guard && some.length > 0 ? [guarded(some.join('\n\n'), guard)] : some).map(placed);
     const own = blocks.filter((block) => isPresent(block) || !this.has(block, forTests));
     const missing = written(own.filter((block) => !isPresent(block)));
-    // Insert before `import_config`, which must stay last so that imported settings override these.
-    const end = /(?:^#.*\n)*^import_config\b/m.exec(existing)?.index ?? existing.length;
-    const parts = [existing.slice(0, end), ...missing, existing.slice(end)].map((part) => part.trim()).filter((part) => part !== '');
-    if (missing.length > 0) this.draft.edit(path, `${parts.join('\n\n')}\n`, what);
+    const edit = insertSettings(existing, file ? settingsEndIn(file) : existing.length, missing.join('\n\n'));
+    if (missing.length > 0) this.draft.edit(path, `${applyEdits(existing, [edit]).trimEnd()}\n`, what);
     return {
       path,
       text: written(own)
@@ -159,16 +126,13 @@ export class Configuration {
    * tests, adds a note for the user.
    */
   private has(block: string, forTests: boolean): boolean {
-    for (const { app, key, options } of settingsIn('', block)) {
+    for (const { app, key, value } of this.project.files.size > 0 ? settingsIn('', block) : []) {
       const found = this.find(app, key).filter(({ inTest }) => inTest === forTests);
-      const names = (text: string, items: readonly Range[]) => items.map((item) => slice(text, item).split(':', 1)[0]);
-      const wanted = names(block, options);
-      const same = found.find(
-        (one) => !forTests || names(this.draft.read(one.path) ?? '', one.options).some((name) => wanted.includes(name)),
-      );
+      const names = (options: Expr) => pairsOf(options).map((pair) => labelOf(pair.key));
+      const same = found.find((one) => !forTests || names(one.value).some((name) => names(value).includes(name)));
       if (!same) continue;
       const call = `config :${app}, ${/^[A-Z]/.test(key) ? key : `:${key}`}`;
-      const suggested = block.replace(/^\s*#.*\n/gm, '').replace(/\s+/g, ' ');
+      const suggested = onOneLine(block);
       const comparison = suggested.startsWith('config ') ? `Compare it with \`${suggested}\`.` : 'Check that it suits the new code.';
       if (!forTests) this.draft.note('code', `${same.path} already has \`${call}\`, which was not changed. ${comparison}`);
       return true;

@@ -1,5 +1,8 @@
 /** The modules and tables that a project has already, and whether generated code would define one of them again. */
-import { maskLiterals, moduleAt } from './source';
+import { functionClauseOf } from '../../core/elixir/facts';
+import { type Expr, keywordValue, labelOf } from '../../core/elixir/ir';
+import { getOrCreate } from '../../core/text/collections';
+import { factsIn } from './syntax';
 import type { CodeFile, DefinedNames, DefinitionSite, MixProjectReader } from './types';
 
 /** Limits the folders, the source files and the migrations to read, each counted separately. */
@@ -14,7 +17,7 @@ export async function readDefinedNames({ list, read, peek = read }: MixProjectRe
     listed += folders.length;
     const paths = (await inBatches(folders, async (folder) => (await list(folder)).map((name) => `${folder}/${name}`))).flat();
     sources.push(...paths.filter((path) => path.endsWith('.ex')));
-    folders = paths.filter((path) => !/\.[^/]*$/.test(path)).slice(0, maxPathsRead - listed);
+    folders = paths.filter((path) => path.lastIndexOf('.') < path.lastIndexOf('/')).slice(0, maxPathsRead - listed);
   }
   const modules = new Map<string, DefinitionSite>();
   const found = await inBatches(sources.slice(0, maxPathsRead), async (path) => {
@@ -33,7 +36,7 @@ export async function readDefinedNames({ list, read, peek = read }: MixProjectRe
   const tables = new Map<string, DefinitionSite>();
   for (const [path, text] of await inBatches([dump, ...migrations], async (path) => [path, (await peek(path)) ?? ''] as const)) {
     const origin: DefinitionSite = [path, checksum(text)];
-    for (const { drops, creates } of tableChangesIn(text)) {
+    for (const { drops, creates } of tableChangesIn(text, path)) {
       if (drops) tables.delete(drops);
       if (creates) tables.set(creates, origin);
     }
@@ -56,35 +59,63 @@ export function checksum(text: string): number {
 
 /** Returns the modules and protocols that a file defines. Nested ones get their full names. */
 function modulesIn(text: string): readonly string[] {
-  const head = /^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)/gm;
-  const heads = [...text.matchAll(head)];
-  // Fast path: most files have a single top-level module.
+  const heads = [...text.matchAll(/^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)/gm)];
+  // Most files have a single top-level module, and parsing them all would take seconds.
   if (heads.length <= 1 && !/^\s/.test(heads[0]?.[0] ?? '')) return heads.map(([, name = '']) => name);
-  const code = maskLiterals(text);
-  return [...code.matchAll(head)].map(({ index, 1: name }) => [moduleAt(code, index), name].filter(Boolean).join('.'));
+  return remembered(knownModules, text, () => factsIn(text).modules.map(({ name }) => name));
 }
 
-const ectoTablePattern = String.raw`table\(\s*[:"]+(\w+)"?(?![^)]*\bprefix:(?!\s*[:"]public\b))`;
+/** The editor reads the project again and again, and few of its files change. */
+function remembered<Value>(known: Map<string, Value>, text: string, compute: () => Value): Value {
+  if (known.size > maxPathsRead) known.clear();
+  return getOrCreate(known, `${text.length} ${checksum(text)}`, compute);
+}
+
+const knownModules = new Map<string, readonly string[]>();
+const knownChanges = new Map<string, readonly TableChange[]>();
+
+interface TableChange {
+  readonly creates?: string | undefined;
+  readonly drops?: string | undefined;
+}
+
 const sqlTablePattern = String.raw`(?:TABLE|(?:MATERIALIZED\s+)?VIEW)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?(?:"?public"?\.)?[\\"\x60]*(\w+)(?![\w"]*\.)`;
-const tableChangePattern = new RegExp(
+const sqlChangePattern = new RegExp(
   [
-    String.raw`\bcreate(?:_if_not_exists)?[\s(]+${ectoTablePattern}`,
     String.raw`\bCREATE\s+(?:UNLOGGED\s+|OR\s+REPLACE\s+)?${sqlTablePattern}`,
-    String.raw`\bdrop(?:_if_exists)?[\s(]+${ectoTablePattern}`,
     String.raw`\bDROP\s+${sqlTablePattern}`,
-    String.raw`\brename[\s(]+${ectoTablePattern}\),\s*to:\s*${ectoTablePattern}`,
     String.raw`\bALTER\s+${sqlTablePattern}[\\"\x60]*\s+RENAME\s+TO\s+[\\"\x60]*(\w+)`,
   ].join('|'),
   'gi',
 );
 
+const sqlChangesIn = (sql: string): readonly TableChange[] =>
+  [...sql.replace(/^[ \t]*--.*/gm, '').matchAll(sqlChangePattern)].map(([, created, dropped, from, to]) => ({
+    creates: created ?? to,
+    drops: dropped ?? from,
+  }));
+
+/** The name in `table(…)`, if it is of the default schema. */
+function tableOf(e: Expr | undefined): string | undefined {
+  const [name, options] = e?.kind === 'call' && e.name === 'table' ? e.args : [];
+  const prefix = keywordValue(options, 'prefix');
+  return (name?.kind === 'atom' || name?.kind === 'string') && (!prefix || labelOf(prefix) === 'public') ? labelOf(name) : undefined;
+}
+
 /** Returns the tables of the default schema that a migration creates, drops or renames, in order. Ignores its rollback code. */
-function tableChangesIn(text: string): readonly { readonly creates: string | undefined; readonly drops: string | undefined }[] {
-  const up = text.replace(/^[ \t]*(?:#|--).*/gm, '').replace(/^([ \t]*)def down\b(?:(?:\(\))?,\s*do:.*|[\s\S]*?^\1end\b)/m, '');
-  return [...up.matchAll(tableChangePattern)].flatMap(({ index, 1: a, 2: b, 3: c, 4: d, 5: from, 6: to, 7: sqlFrom, 8: sqlTo }) => {
-    // Skip the second argument of `execute/2`, which is the rollback SQL.
-    if (/["')],\s*(?:"+|~[sS]\S+)\s*$/.test(up.slice(Math.max(0, index - 80), index))) return [];
-    return [{ creates: a ?? b ?? to ?? sqlTo, drops: c ?? d ?? from ?? sqlFrom }];
+function tableChangesIn(text: string, path: string): readonly TableChange[] {
+  if (path.endsWith('.sql')) return sqlChangesIn(text);
+  if (!/table|view/i.test(text)) return [];
+  return remembered(knownChanges, text, () => {
+    const file = factsIn(text);
+    const up = file.exprs.filter((e) => functionClauseOf(file, e)?.def.name !== 'down').sort((a, b) => a.range.start - b.range.start);
+    const rollbacks = up.flatMap((e) => (e.kind === 'call' && e.name === 'execute' ? e.args.slice(1) : []));
+    return up.flatMap((e): TableChange | readonly TableChange[] => {
+      if (e.kind === 'string' || e.kind === 'sigil') return rollbacks.includes(e) ? [] : sqlChangesIn(labelOf(e));
+      const [table, to] = e.kind === 'call' ? [tableOf(e.args[0]), tableOf(keywordValue(e.args[1], 'to'))] : [];
+      if (/^create(?:_if_not_exists)?$/.test(labelOf(e))) return { creates: table };
+      return /^drop(?:_if_exists)?$/.test(labelOf(e)) || to ? { drops: table, creates: to } : [];
+    });
   });
 }
 
@@ -117,7 +148,12 @@ export function collisionOf(
   const collisions = files.flatMap(({ path, text, edit }) => {
     if (edit) return [];
     const isMigration = path.includes('/migrations/');
-    const names = isMigration ? tableChangesIn(text).flatMap(({ creates }) => creates ?? []) : path.endsWith('.ex') ? modulesIn(text) : [];
+    const created = () =>
+      isMigration ? tableChangesIn(text, path).flatMap(({ creates }) => creates ?? []) : path.endsWith('.ex') ? modulesIn(text) : [];
+    // Without a project there is no parser, and only a library's table can be in the way.
+    const names = defined
+      ? created()
+      : [...libraryByTable.keys()].filter((name) => new RegExp(`(?:table\\(:|TABLE )${name}\\b`).test(text));
     const existing = (isMigration ? defined?.tables : defined?.modules) ?? {};
     return names.flatMap((name) => {
       const advice = isNamed(name)

@@ -9,7 +9,7 @@ import type { GeneratedCode, MixProjectReader } from './types';
 /** What the templates use of each Elixir after 1.11, the newest first. */
 const laterFeatures: readonly (readonly [version: string, use: RegExp])[] = [
   ['1.13', /\b(?:Map\.(?:filter|reject)|Logger\.put_application_level)\(/],
-  ['1.12', /(?<![.\w])(?:then|tap|Enum\.zip_with)\(|\.\.\S+\/\/-?\d/],
+  ['1.12', /(?<![.\w])(?:then|tap|Enum\.zip_with)\(|\.\.\S{1,80}\/\/-?\d/],
 ];
 
 /** Returns the oldest Elixir that runs the new files. `config_env/0` needs 1.11. */

@@ -2,9 +2,9 @@
  * Detects whether a project already uses a library that owns tables. Rolling back a second migration for those tables would drop the
  * project's data.
  */
+import { containsLabel } from '../../core/elixir/ir';
 import { settingsIn } from './config-file';
 import type { InstallTarget } from './recipe';
-import { slice } from './source';
 
 /** How each of these packages is named in code, in SQL and in the names of files. */
 const libraryNamePatterns = {
@@ -39,7 +39,7 @@ export function findLibraryUsage(
   const migrations = below(migrationsFolder).filter((path) => spelling.test(`${path.slice(migrationsFolder.length)}\n${textOf(path)}`));
   const others = migrations.filter((path) => textOf(path) !== write(migration));
   const isConfigured = (path: string) =>
-    settingsIn(path, textOf(path)).some(({ app, key, value }) => app === name || spelling.test(`${key} ${slice(textOf(path), value)}`));
+    settingsIn(path, textOf(path)).some(({ app, key, value }) => app === name || spelling.test(key) || containsLabel(value, spelling));
   return {
     listed: project.dependencies.includes(name) ? ['mix.exs'] : project.locked?.[name] === undefined ? [] : ['mix.lock'],
     configured: below(configFolder).filter(isConfigured),

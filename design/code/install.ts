@@ -1,30 +1,21 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
+
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
-import { backtickedName } from '../../core/text/markdown';
+import { addChildren, pubsubChild } from './children';
 import { Configuration } from './config-file';
 import { diskVariablesIn, productionCodeOf, suppliesVariable } from './deployment/existing';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { notesForImages } from './image-files';
-import { discoveryChildFor } from './libcluster/discovery';
 import { migrationPath } from './migrations';
-import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule, withTestIgnoreFilter } from './mix-file';
+import { type ApplicationsKey, withApplication, withTestIgnoreFilter } from './mix-file';
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
 import { guardModuleOf, isInUmbrella } from './release-guard';
-import {
-  applicationModule,
-  hasNoChildren,
-  isStarted,
-  startsServer,
-  withChildren,
-  withChildrenBeforeServer,
-  withFirstChild,
-} from './supervision';
+import { hasChild } from './supervision';
+import { exprsOf } from './syntax';
 import type { GeneratedCode, ProjectFacts, Step } from './types';
-
-const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
 
 const repoModule = `defmodule MyApp.Repo do
   use Ecto.Repo, otp_app: :my_app, adapter: Ecto.Adapters.Postgres
@@ -52,7 +43,10 @@ end
   ],
 ];
 
-type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'isSupervised' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
+type InstallResult = Pick<
+  GeneratedCode,
+  'files' | 'children' | 'isSupervised' | 'dependencies' | 'configuration' | 'notes' | 'manual' | 'proposals' | 'conflicts'
+>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
 export function install(
@@ -66,10 +60,7 @@ export function install(
   const settings = new Configuration(draft, project, guardModuleOf(project, (general.children ?? []).length > 0 || mentionsRepo(general)));
   const paths = project.supervisors ?? [];
   const starts = (child: string) =>
-    isStarted(
-      paths.map((path) => draft.read(path) ?? ''),
-      write(child),
-    );
+    paths.flatMap((path) => draft.factsOf(path) ?? []).some((file) => hasChild(exprsOf(file), write(child)));
   const target: InstallTarget = { project, app, draft, settings, starts, write };
   // Create the main module first, because the first file is the one shown to the user.
   const [first] = general.pieces;
@@ -86,11 +77,9 @@ export function install(
   const needs = [...packagesFor(recipe, services, target), ...(added?.needs ?? [])];
   const children = childrenFor([...(added?.children ?? []), ...(recipe.children ?? [])], services);
   const unstarted = children.filter((child) => !starts(child));
-  const noteCount = draft.notes.length;
-  if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths, services, target);
-  // Beside an endpoint, the children go between those that they use and the endpoint, or else get a note.
-  const isSupervised =
-    unstarted.length > 0 && draft.notes.length === noteCount && paths.some((path) => startsServer(draft.read(path) ?? ''));
+  const used = [...(usesRepo ? ['MyApp.Repo'] : []), ...(usesPubSub ? [pubsubChild] : [])];
+  const isWanted = children.length > 0 || (used.length > 0 && paths.length > 0);
+  const isSupervised = isWanted && addChildren(children, used, target) && unstarted.length > 0 && unstarted.every(starts);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
   for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
@@ -102,7 +91,7 @@ export function install(
   const needed = [...[...draft.files, ...configuration].map(({ path }) => path), ...(isStore ? [runtimeConfigOf(project)] : [])];
   draft.note(isStore ? 'boot' : 'deploy', ...notesForImages(needed, project));
   return {
-    files: draft.files,
+    ...draft.finish(),
     children: unstarted.map(write),
     ...(isSupervised && { isSupervised }),
     dependencies,
@@ -218,57 +207,6 @@ function addRecipeFile(
   return [];
 }
 
-function addChildren(children: readonly string[], paths: readonly string[], services: RepoAndPubSubNeeds, target: InstallTarget): void {
-  const { app, draft, starts, write } = target;
-  const [found] = paths;
-  const mix = draft.read('mix.exs');
-  if (mix === undefined && found === undefined) return;
-  const missing = children.filter((child) => !starts(child)).map(write);
-  const hasCallback = mix === undefined || callbackModuleOf(mix) !== undefined;
-  const path = found ?? `lib/${app}/application.ex`;
-  const text = found === undefined && !hasCallback ? applicationModule(write('MyApp')) : draft.read(path);
-  // Any child may use a new repo, and it uses none.
-  const repo = text !== undefined && !hasNoChildren(text) && missing.find((child) => child === write('MyApp.Repo'));
-  const others = children.filter((child) => write(child) !== repo);
-  const placed = text === undefined || others.every(starts) ? text : withMissingChildren(text, others, paths, services, target);
-  const edited = repo && placed ? withFirstChild(placed, repo) : placed;
-  if (edited === undefined) {
-    const list = missing.map((child) => `\`${child}\``).join(', ');
-    return void draft.note('code', `The list of your application's children was not found. Add ${list} to it.`);
-  }
-  if (found === undefined) draft.create(path, edited, 'The supervision tree.');
-  else draft.edit(path, edited, 'Supervises the new processes.');
-  if (hasCallback) return;
-  const module = /\bdefmodule\s+([\w.]+)/.exec(edited)?.[1] ?? write('MyApp.Application');
-  const withModule = withCallbackModule(mix, module);
-  if (withModule === undefined) draft.note('code', `Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`);
-  else draft.edit('mix.exs', withModule, 'Starts the application.');
-}
-
-/** Places the children before the endpoint, or else says that they belong there. */
-function withMissingChildren(
-  text: string,
-  children: readonly string[],
-  paths: readonly string[],
-  { usesRepo, usesPubSub }: RepoAndPubSubNeeds,
-  { project, draft, starts, write }: InstallTarget,
-): string | undefined {
-  const missing = children.filter((child) => !starts(child)).map(write);
-  const shared = ['MyApp.Repo', pubsubChild].map(write);
-  const after = [...shared, ...children.map(write)];
-  const used = [...(usesRepo ? ['MyApp.Repo'] : []), ...(usesPubSub ? [pubsubChild] : []), ...children];
-  const required = used.filter((child) => child !== discoveryChildFor(project) && starts(child)).map(write);
-  const supervisors = paths.map((path) => draft.read(path) ?? '');
-  const early = withChildrenBeforeServer(text, missing, { after, shared, required, supervisors: supervisors.slice(1) });
-  const edited = early ?? withChildren(text, missing, after);
-  if (!early && edited && supervisors.some(startsServer))
-    draft.note(
-      'code',
-      `In ${backtickedName(paths[0] ?? '')}, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
-    );
-  return edited;
-}
-
 function ignoreDrillFiles(draft: Draft): void {
   const mix = draft.read('mix.exs');
   if (mix === undefined || !ignoreFilterAdviceFor(mix, 'drill')) return;
@@ -282,7 +220,8 @@ function ignoreDrillFiles(draft: Draft): void {
 }
 
 function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {
-  const edited = withApplication(draft.read('mix.exs') ?? '', key, name);
+  const mix = draft.read('mix.exs');
+  const edited = mix === undefined ? undefined : withApplication(mix, key, name);
   if (edited === undefined) draft.note('code', `Add \`:${name}\` to \`${key}\` in mix.exs.`);
   else draft.edit('mix.exs', edited, `Adds :${name}.`);
 }

@@ -2,7 +2,8 @@
  * Breaks the lines that a project's names have made too long, as `mix format` does. The design page has neither Elixir nor a parser, so this
  * covers the expressions that templates use. `test/elixir/code.test.ts` compares it with the real formatter.
  */
-import { closingOffset, lineLength, maskLiterals, slice, splitTopLevel } from './source';
+import { matchDelimiters } from '../../core/elixir/delimiters';
+import { defaultWidth, withMaskedLiterals } from '../../core/elixir/tokens';
 
 /** Binary operators, from the lowest precedence to the highest. */
 const operators = [' <- ', ' = ', ' || ', ' == ', ' |> ', ' ++ '];
@@ -11,14 +12,14 @@ const keywordKey = /^\w+[?!]?: /;
 const hangingOpener = /^(?:\[(?!\])|%[\w.]*\{|fn\b.*?->)/;
 
 const newline = (indent: number): string => `\n${' '.repeat(indent)}`;
-const fitsOnLine = (text: string, column: number): boolean => column + text.length <= lineLength;
+const fitsOnLine = (text: string, column: number): boolean => column + text.length <= defaultWidth;
 
 /** Wraps long lines in otherwise formatted code. Lines that are also in `original` belong to the user and are left alone. */
 export function withLineBreaks(text: string, original = ''): string {
   const isTooLong = (line: string) => !fitsOnLine(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
   if (!text.split('\n').some(isTooLong)) return text;
   const lines = wrapClauses(text, isTooLong).split('\n');
-  const code = maskLiterals(lines.join('\n'));
+  const code = withMaskedLiterals(lines.join('\n'));
   const result: string[] = [];
   let offset = 0;
   for (const [index, line] of lines.entries()) {
@@ -54,12 +55,13 @@ function wrapClauses(text: string, isTooLong: (line: string) => boolean): string
 }
 
 function isStatement(line: string, previous: string): boolean {
-  return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(maskLiterals(previous));
+  return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(withMaskedLiterals(previous));
 }
 
 /** Wraps one line. As in `mix format`, a trailing `do` does not count towards its length. */
 function wrapLine(line: string): string {
-  const [, indentation = '', expression = '', end = ''] = /^( *)(.*?)(,| do)?$/.exec(line) ?? [];
+  const [indentation = '', end = ''] = [/^ */.exec(line)?.[0], /(?:,| do)$/.exec(line)?.[0]];
+  const expression = line.slice(indentation.length, line.length - end.length);
   return indentation + layout(expression, indentation.length, indentation.length, end === ',') + end;
 }
 
@@ -87,19 +89,24 @@ function layout(text: string, indent: number, column = indent, hasComma = false)
 }
 
 /** Masks the contents of brackets and functions with `_`, which leaves the outermost operators. */
-function maskNestedCode(text: string): string {
-  const code = maskLiterals(text);
-  let outline = '';
-  for (const { index, 0: opener } of code.matchAll(/[([{]|\bfn\b/g)) {
-    if (index < outline.length) continue;
-    const start = index + opener.length;
-    outline = (outline + code.slice(outline.length, start)).padEnd(closingOffset(code, start) ?? code.length, '_');
-  }
-  return outline + code.slice(outline.length);
+export function maskNestedCode(text: string): string {
+  let code = withMaskedLiterals(text);
+  const mask = (start: number, end: number) => {
+    code = code.slice(0, start).padEnd(end, '_') + code.slice(end);
+  };
+  const isWord = (at: number) => /\w/.test(text.charAt(at));
+  const { open: [unclosed] = [] } = matchDelimiters(
+    code,
+    (_kind, start, end, depth) => depth === 0 && (isWord(start) ? mask(start + 'fn'.length, end - 'end'.length) : mask(start + 1, end - 1)),
+    true,
+  );
+  if (unclosed) mask(unclosed.at + unclosed.opener.length, code.length);
+  return code;
 }
 
-function splitAtCommas(text: string): readonly string[] {
-  return splitTopLevel(maskLiterals(text), { start: 0, end: text.length }).map((range) => slice(text, range));
+export function splitAtCommas(text: string): readonly string[] {
+  const outline = maskNestedCode(text).replace(/<<[^<>]*>>/g, ({ length }) => '_'.repeat(length));
+  return [...outline.matchAll(/[^,]+/g)].map(({ index, 0: { length } }) => text.slice(index, index + length).trim()).filter(Boolean);
 }
 
 /** Separates positional arguments from trailing keywords. */

@@ -2,11 +2,11 @@
 
 import { packageOf } from '../../core/libraries/functions';
 import { compareVersions, pinnedVersionOf } from '../../core/libraries/versions';
+import { insertDependencies } from '../../core/project/additions/mix-options';
 import { backtickedName } from '../../core/text/markdown';
-import { applyEdits } from '../../core/text/positions';
 import { joinWithAnd } from '../../core/text/words';
 import type { Draft } from './draft';
-import { dependencyText, mixDependenciesIn, withDependencies } from './mix-file';
+import { dependencyText, mixDependencyIn } from './mix-file';
 import type { GeneratedCode, ProjectFacts } from './types';
 
 export const fetchNote = 'Run `mix deps.get`.';
@@ -38,12 +38,16 @@ export function addPackages(
   // Each release of ecto_sql needs the ecto of the same minor version.
   const sql = missing.find(({ name }) => name === 'ecto_sql');
   if (sql && !needs.includes('ecto')) checkVersion(draft, { ...sql, name: 'ecto' }, project.locked?.ecto);
-  const mix = draft.read('mix.exs');
-  if (mix === undefined || missing.length === 0) return missing;
-  const edited = withDependencies(mix, missing);
-  if (edited) draft.edit('mix.exs', edited, `Adds ${missing.map(({ name }) => name).join(', ')}.`);
+  if (!draft.factsOf('mix.exs') || missing.length === 0) return missing;
+  const place = () => {
+    const mix = draft.factsOf('mix.exs');
+    return mix && insertDependencies(mix, missing.map(dependencyText));
+  };
+  const found = place();
+  const what = `Adds ${missing.map(({ name }) => name).join(', ')}.`;
+  if (found) draft.editUnless(found.doubt, 'mix.exs', () => draft.apply('mix.exs', place()?.edit, what));
   const byHand = `Add ${missing.map((one) => `\`${dependencyText(one)}\``).join(', ')} to \`deps\` in mix.exs, and run \`mix deps.get\`.`;
-  draft.note('packages', edited ? fetchNote : byHand);
+  draft.note('packages', found ? fetchNote : byHand);
   return missing;
 }
 
@@ -80,8 +84,7 @@ function pinNotes(one: Dependency, locked: string | undefined, allowed: string |
 }
 
 function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: string | undefined): void {
-  const mix = draft.read('mix.exs') ?? '';
-  const listed = mixDependenciesIn(mix).find((one) => one.name === name);
+  const listed = mixDependencyIn(draft.read('mix.exs'), name);
   if (listed?.notInProduction) draft.note('code', `mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
   const pinned = pinnedVersionOf(requirement);
   if (pinned) {
@@ -94,9 +97,9 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
   const isTooOld = locked ? compareVersions(locked, lowest) < 0 : allowed !== undefined && allowsOnlyOlderThan(allowed.text, lowest);
   if (!isTooOld) return;
   const facts = `The code is written for ${name} \`${requirement}\`, and the project has ${locked || `\`${allowed?.text}\``}.`;
-  if (!allowed || manualUpgradePackages.includes(name))
+  if (!allowed?.range || manualUpgradePackages.includes(name))
     return void draft.note('code', `${facts} Upgrade it, or check the code against that version.`);
-  draft.edit('mix.exs', applyEdits(mix, [{ range: allowed.range, newText: JSON.stringify(requirement) }]), `Upgrades ${name}.`);
+  draft.apply('mix.exs', { range: allowed.range, newText: JSON.stringify(requirement) }, `Upgrades ${name}.`);
   draft.note(
     'packages',
     `${facts} With the new requirement in mix.exs, run \`mix deps.update ${name}\`, and check its changelog for your existing calls.`,
@@ -106,7 +109,7 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
 /** Whether every version that `requirement` allows is older than `version`. */
 function allowsOnlyOlderThan(requirement: string, version: string): boolean {
   return requirement.split(/\bor\b/).every((alternative) =>
-    [...alternative.matchAll(/(~>|[<>=!]=|[<>])?\s*(\d+(?:\.\d+)*)\S*/g)].some(([, operator = '==', bound = '']) => {
+    [...alternative.matchAll(/(?:(~>|[<>=!]=|[<>]) *)?(\d+(?:\.\d+)*)(?:[-+]\S*)?/g)].some(([, operator = '==', bound = '']) => {
       if (operator === '<') return compareVersions(bound, version) <= 0;
       if (operator === '==' || operator === '<=') return compareVersions(bound, version) < 0;
       const fixed = bound.split('.').slice(0, -1);

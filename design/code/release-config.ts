@@ -1,8 +1,12 @@
 /** Which file a release loads its settings from, and how development and tests get them if Mix does not load that file. */
+import { definitionOf, dependenciesInFileOf } from '../../core/analysis/values/data-flow';
+import { pairsOf, stringValue } from '../../core/elixir/ir';
+import { listWithin, mixOptionOf } from '../../core/project/additions/mix-options';
 import { backtickedName } from '../../core/text/markdown';
 import type { Draft } from './draft';
+import { mentionsAtom, mixFactsIn } from './mix-file';
 import { withoutGuards } from './release-guard';
-import { listAt, maskLiterals, slice } from './source';
+import { nameCodeOf, valuesOf } from './syntax';
 import type { GeneratedCode, ProjectFacts } from './types';
 
 export const localConfigName = 'dev_and_test.exs';
@@ -12,14 +16,17 @@ export const localConfigName = 'dev_and_test.exs';
  * they differ, compute it or turn it off.
  */
 export function runtimeConfigPathIn(mix: string, app: string): string | false | undefined {
-  const code = maskLiterals(mix);
-  if (!/\bruntime_config_path:/.test(code)) return undefined;
-  const head = /\breleases(?:\(\))?(?::|,\s*do:|\s+do)\s*(?=\[)/.exec(code);
-  const releases = (head && listAt(code, head.index + head[0].length)?.items) || [];
-  const own = releases.filter((release) => new RegExp(`\\b${app}:\\s+:(?:permanent|transient|temporary)`).test(slice(code, release)));
+  if (!mentionsAtom(mix, 'runtime_config_path')) return undefined;
+  const file = mixFactsIn(mix);
+  const releases = pairsOf(listWithin(file, mixOptionOf(file, 'project', 'releases'))).map(({ value }) =>
+    dependenciesInFileOf(file, value),
+  );
+  const own = releases.filter((release) =>
+    valuesOf(release, app).some((e) => /^:(?:permanent|transient|temporary)$/.test(nameCodeOf(e) ?? '')),
+  );
   const paths = (own.length > 0 ? own : releases).map((release) => {
-    const at = slice(code, release).search(/\bruntime_config_path:/);
-    return at < 0 ? undefined : /^\w+:\s*"(?:\.\/)?(\w[^"#]*)"\s*[,\]#]/.exec(slice(mix, release).slice(at))?.[1];
+    const [path] = valuesOf(release, 'runtime_config_path');
+    return /^(?:\.\/)?(\w.*)/.exec(stringValue(path && definitionOf(file, path)) ?? '')?.[1];
   });
   return (new Set(paths).size === 1 && paths[0]) || false;
 }
@@ -37,11 +44,11 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   const { configFolder = 'config', runtimeConfigPath } = project;
   const runtime = runtimeConfigOf(project);
   if (!draft.files.some(({ path }) => path === runtime)) return;
-  if (runtimeConfigPath === false)
-    draft.note(
-      'code',
-      `mix.exs sets \`runtime_config_path\`, so a release may not load ${backtickedName(runtime)}. Copy the new settings to the file that it loads.`,
-    );
+  if (runtimeConfigPath === false) {
+    const line = (project.files.get('mix.exs') ?? '').split('\n').findIndex((text) => text.includes('runtime_config_path'));
+    const message = `With \`runtime_config_path\`, a release may not load ${backtickedName(runtime)}. Copy the new settings to the file that it loads.`;
+    draft.withhold(runtime, { path: 'mix.exs', line: Math.max(line, 0), message });
+  }
   if (runtime === `${configFolder}/runtime.exs`) return;
 
   const [local, main] = [`${configFolder}/${localConfigName}`, `${configFolder}/config.exs`];

@@ -1,8 +1,11 @@
 /** All releases of an umbrella load one runtime file. A guard keeps an application's settings out of the releases that lack it. */
+
+import { withMaskedLiterals } from '../../core/elixir/tokens';
 import type { Range } from '../../core/text/positions';
 import { callbackModuleOf } from './mix-file';
 import { namesOf } from './names';
-import { indented, maskLiterals } from './source';
+import { factsIn } from './syntax';
+import { indented } from './text';
 import type { ProjectFacts } from './types';
 
 const guardPattern =
@@ -13,7 +16,7 @@ export function isInUmbrella({ configFolder }: ProjectFacts): boolean {
 }
 
 /** Whether runtime settings stop a release that lacks one of their variables. */
-export const canStopBoot = (settings: string): boolean => /\braise\b|\bSystem\.fetch_env!/.test(maskLiterals(settings));
+export const canStopBoot = (settings: string): boolean => /\braise\b|\bSystem\.fetch_env!/.test(withMaskedLiterals(settings));
 
 /**
  * The module that tells whether a release has this application: its callback module, or the one that it gets with its first child.
@@ -22,7 +25,8 @@ export const canStopBoot = (settings: string): boolean => /\braise\b|\bSystem\.f
 export function guardModuleOf(project: ProjectFacts, getsChildren: boolean): string | undefined {
   if (!isInUmbrella(project)) return undefined;
   const { files, supervisors: [main = ''] = [] } = project;
-  const existing = callbackModuleOf(files.get('mix.exs') ?? '') ?? /^defmodule\s+([\w.]+)/m.exec(files.get(main) ?? '')?.[1];
+  const [mix, application] = [files.get('mix.exs'), files.get(main)];
+  const existing = (mix && callbackModuleOf(mix)) || (application ? factsIn(application, main).modules[0]?.name : undefined);
   return existing ?? (getsChildren ? `${namesOf(project).module}.Application` : undefined);
 }
 

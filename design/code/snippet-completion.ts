@@ -2,9 +2,10 @@
  * Decides which snippets complete the text before the cursor. Enter accepts a completion, so ordinary Elixir must not trigger one. A
  * hyphen, as in `oban-`, signals that a snippet is wanted: no Elixir name has one, and the formatter puts spaces around a minus.
  */
+import { matchDelimiters } from '../../core/elixir/delimiters';
+import { withMaskedLiterals } from '../../core/elixir/tokens';
 import { createMatcher } from '../../core/text/globs';
 import { isConfiguration, isListItem, type Snippet } from './snippets';
-import { maskLiterals } from './source';
 import type { ProjectFacts } from './types';
 
 /** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
@@ -33,7 +34,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (typed === undefined) return undefined;
   const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && isOfferedIn(one, path));
   if (matching.length === 0) return undefined;
-  const code = maskLiterals(before);
+  const code = withMaskedLiterals(before);
   // Offer nothing inside a comment or string, where masking has replaced the typed text.
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
@@ -93,11 +94,7 @@ interface Scope {
  * brackets.
  */
 function scopeAtEndOf(code: string): Scope {
-  const open: number[] = [];
-  for (const { index, 0: token } of code.matchAll(/[()[\]{}]|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g)) {
-    if ([')', ']', '}', 'end'].includes(token)) open.pop();
-    else open.push(index);
-  }
+  const open = matchDelimiters(code, undefined, true).open?.map(({ at }) => at) ?? [];
   const lineStart = (offset: number): number => code.lastIndexOf('\n', offset) + 1;
   const opens = (keywords: RegExp, offset: number): boolean =>
     code.startsWith('do', offset) && keywords.test(code.slice(lineStart(offset), offset));

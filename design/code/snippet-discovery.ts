@@ -1,10 +1,11 @@
 /** What a topology snippet does to a project that has discovery already, and to its next deploy. */
+import { labelOf, pairsOf } from '../../core/elixir/ir';
 import { joinWithAnd } from '../../core/text/words';
-import { discoveryOf, productionCodeOf } from './deployment/existing';
+import type { Setting } from './config-file';
+import { readsTopologies, startsInProduction, topologySettingsIn, topologySettingsOf } from './deployment/existing';
 import { topologyNameIn } from './deployment/topology';
 import { type SnippetMatch, sampleOf } from './snippet-match';
 import { isTopology, type Snippet } from './snippets';
-import { isStarted } from './supervision';
 import type { ProjectFacts } from './types';
 
 const developmentPrefix = 'libcluster-dev';
@@ -20,7 +21,7 @@ export interface OfferedSnippet {
 /** Moves the topology for development before the others, if any of `projects` has discovery. Several projects are an umbrella. */
 export function withDevelopmentFirst(snippets: readonly Snippet[], projects: readonly ProjectFacts[]): readonly OfferedSnippet[] {
   const development = snippets.find(({ prefix }) => prefix === developmentPrefix);
-  if (!development || !projects.some((one) => discoveryOf(one))) return snippets.map((snippet) => ({ snippet }));
+  if (!development || !projects.some(({ hasDiscovery }) => hasDiscovery)) return snippets.map((snippet) => ({ snippet }));
   const offered: OfferedSnippet[] = snippets.filter((one) => one !== development).map((snippet) => ({ snippet }));
   const reason = 'This project has discovery already. Most other topologies also change production.';
   offered.splice(snippets.findIndex(isTopology), 0, { snippet: development, reason });
@@ -29,10 +30,9 @@ export function withDevelopmentFirst(snippets: readonly Snippet[], projects: rea
 
 /** The steps that concern the project's own discovery. */
 export function discoveryNotes(snippet: Snippet, applications: readonly ProjectFacts[]): readonly string[] {
-  const starting = applications.map(productionCodeOf).filter((code) => isStarted([code], 'Cluster.Supervisor'));
-  if (isForDevelopment(snippet) && starting.some((code) => !/_env!?\(:libcluster,\s+:topologies/.test(code)))
+  if (isForDevelopment(snippet) && applications.some((one) => startsInProduction(one, 'Cluster.Supervisor') && !readsTopologies(one)))
     return ['This takes effect only if your `Cluster.Supervisor` gets `Application.get_env(:libcluster, :topologies, [])`.'];
-  const owner = applications.find((one) => isStarted([productionCodeOf(one)], 'DNSCluster'));
+  const owner = applications.find((one) => startsInProduction(one, 'DNSCluster'));
   if (!owner) return [];
   if (isForDevelopment(snippet)) return ['Production keeps `DNSCluster`.'];
   return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
@@ -46,9 +46,9 @@ export function topologyWarnings({ snippet, names, line }: SnippetMatch, text: s
     /\bmy_app\b|\bCLUSTER_DNS\b/g,
     (sample) => (sample === 'my_app' ? name : names.get(sample)) ?? sample,
   );
-  const countIn = (settings: string) =>
-    [...settings.matchAll(/(\w+):\s*\[\s*(?:strategy|config):/g)].filter((match) => match[1] === name).length;
-  if (countIn(productionCodeOf(project)) <= countIn(code)) return bootWarnings(code);
+  const countIn = (settings: readonly Setting[]) =>
+    settings.flatMap(({ value, inProduction }) => (inProduction ? pairsOf(value) : [])).filter(({ key }) => labelOf(key) === name).length;
+  if (countIn(topologySettingsOf(project)) <= countIn(topologySettingsIn('', code))) return bootWarnings(code);
   const [list] = /(?<=get_env\(")CLUSTER_(?:NODES|DNS)\b/.exec(code) ?? [];
   const needs = list && bootWarnings(code).length === 0 ? ` It finds nodes only if the next deploy sets \`${list}\`.` : '';
   const collision = `Two topologies are named \`${name}\`, so in production the later one replaces the other. Rename one to keep both.`;

@@ -6,14 +6,16 @@
 import { countsOf, getOrCreate } from '../../core/text/collections';
 import { withSampleNames } from './snippet-names';
 import type { Snippet } from './snippets';
-import { maskLiterals, moduleAt } from './source';
+import { factsIn } from './syntax';
 
 export interface SnippetMatch {
   readonly snippet: Snippet;
   /** The zero-based line on which it starts. An estimate, if lines were added or removed. */
   readonly line: number;
-  /** The text of each tab stop, by its sample name. The snippet's own module is absent while it has no valid name. */
+  /** The text of each tab stop, by its sample name. `withOwnModule` adds the snippet's module. */
   readonly names: ReadonlyMap<string, string>;
+  /** The offset of a line of its first module. */
+  readonly anchor: number;
 }
 
 /** The share of a snippet's weight that must be unchanged. */
@@ -55,12 +57,15 @@ function linesOf(snippet: Snippet): readonly Line[] {
   const body = withSampleNames(snippet.body.join('\n')).replace(/\$\{RELATIVE_FILEPATH.*?\/g\}/g, ownModuleOf(snippet));
   return body.split('\n').map((source, index) => {
     const stops: string[] = [];
-    const marked = source.replace(/\\(.)|\$0|\$\{(\d+)(?::([^}]*)|\|([^,|]*)[^}]*)?\}/g, (_all, escaped = '', stop, sample, choice) => {
-      if (stop === undefined) return escaped;
-      if (!samples.has(stop)) samples.set(stop, sample ?? choice);
-      stops.push(samples.get(stop) ?? '');
-      return '\0';
-    });
+    const marked = source.replace(
+      /\\(.)|\$0|\$\{(\d+)(?::([^}]{0,500})|\|([^,|}]{0,100})[,|][^}]{0,500})?\}/g,
+      (_all, escaped = '', stop, sample, choice) => {
+        if (stop === undefined) return escaped;
+        if (!samples.has(stop)) samples.set(stop, sample ?? choice);
+        stops.push(samples.get(stop) ?? '');
+        return '\0';
+      },
+    );
     const text = marked
       .split('\0')
       .map((literal, at) => literal + (stops[at] ?? ''))
@@ -181,7 +186,6 @@ export function snippetsIn(snippets: readonly Snippet[], text: string, accepts: 
 
 /** Takes a snippet's lines from the document, and reads its names from them. */
 function claim(snippet: Snippet, lines: readonly WeightedLine[], document: UnclaimedLines, texts: readonly string[]): SnippetMatch {
-  const [head] = headsOf(lines);
   const { anchor, start } = anchorOf(lines, document);
   const names = new Map<string, string>();
   for (const line of lines) {
@@ -193,12 +197,18 @@ function claim(snippet: Snippet, lines: readonly WeightedLine[], document: Uncla
     const values = line.isProse ? [] : (valuesIn(text, line) ?? []);
     for (const [at, stop] of line.stops.entries()) if (values[at] && !names.has(stop)) names.set(stop, values[at]);
   }
-  const own = ownModuleOf(snippet);
-  const around = moduleAt(maskLiterals(texts.join('\n')), texts.slice(0, anchor).join('\n').length);
+  return { snippet, line: Math.max(0, start), names, anchor: [...texts.slice(0, anchor), ''].join('\n').length };
+}
+
+/** Adds the name of the module that the snippet defines, or is in. It is absent while that has no valid name. */
+export function withOwnModule(match: SnippetMatch, text: string): SnippetMatch {
+  const [own, names] = [ownModuleOf(match.snippet), new Map(match.names)];
+  const [head] = headsOf(linesOf(match.snippet));
+  const around = factsIn(text).modules.findLast(({ range }) => range.start < match.anchor && match.anchor < range.end)?.name ?? '';
   const suffix = head?.literals.at(-1)?.replace(/ do$/, '') ?? '';
   // A new file without a name gives `Untitled1`.
   const isNamed = /^(?!Untitled\d)[A-Z]\w*(?:\.[A-Z]\w*)*$/.test(around) && around.endsWith(suffix);
   if (isNamed) names.set(own, around.slice(0, around.length - suffix.length));
   else if (head) names.delete(own);
-  return { snippet, line: Math.max(0, start), names };
+  return { ...match, names };
 }

@@ -1,8 +1,12 @@
 /** The edits that add what the snippets of a document need and the project lacks: packages, `import Config`, settings and children. */
+
+import { withMaskedLiterals } from '../../core/elixir/tokens';
 import { packageOf } from '../../core/libraries/functions';
+import { distinctBy } from '../../core/text/collections';
 import { lineEnding } from '../../core/text/positions';
 import type { OptionId } from '../decide/ids';
 import { options } from '../decide/options';
+import { withProposals } from './changes';
 import { Configuration, settingsIn } from './config-file';
 import { collisionOf } from './defined';
 import { discoveryOf, diskVariablesIn, hasDevelopmentTopology, productionCodeOf } from './deployment/existing';
@@ -15,12 +19,12 @@ import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guardModuleOf } from './release-guard';
 import { isOfferedIn, readsBuildEnvironment } from './snippet-completion';
 import { bootWarnings, discoveryNotes, topologyWarnings } from './snippet-discovery';
-import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
+import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn, withOwnModule } from './snippet-match';
 import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
 import { isConfiguration, type Snippet } from './snippets';
-import { maskLiterals } from './source';
-import { isStarted } from './supervision';
-import type { CodeFile, ProjectFacts } from './types';
+import { hasChild } from './supervision';
+import { exprsOf, factsIn } from './syntax';
+import type { CodeFile, PlanConflict, ProjectFacts } from './types';
 
 export interface SnippetDocument {
   /** Relative to the project; undefined for an untitled file. */
@@ -35,6 +39,8 @@ export interface SnippetNeeds {
   readonly files: readonly CodeFile[];
   /** The steps that are left to the user. What could break the next deploy comes first. */
   readonly notes: readonly string[];
+  /** The lines to check where the place of an edit in `files` is only likely. */
+  readonly conflicts?: readonly PlanConflict[];
   /** Set if a snippet is made for connected nodes. */
   readonly needsMesh?: true;
 }
@@ -56,24 +62,21 @@ export function snippetsInDocument(snippets: readonly Snippet[], { path, text }:
   return snippetsIn(snippets, text, (snippet) => isOfferedIn(snippet, path));
 }
 
-/** `snippets` are all shipped snippets. The document's text takes precedence over the project's copy. */
-export function snippetNeeds(snippets: readonly Snippet[], document: SnippetDocument, project: ProjectFacts): SnippetNeeds {
-  return needsOf(snippetsInDocument(snippets, document), snippets, document, project, [project]);
-}
-
 /**
  * Returns the offers to choose from; none if nothing is left to do. An umbrella's settings get one for each of its `applications`, unless
- * one of them has set the snippets up.
+ * one of them has set the snippets up. `matches` are the document's, and `snippets` has at least those for configuration. The document's
+ * text takes precedence over the project's copy.
  */
 export function snippetOffers(
+  matches: readonly SnippetMatch[],
   snippets: readonly Snippet[],
   document: SnippetDocument,
   root: ProjectFacts,
   applications: readonly Application[],
 ): readonly SnippetOffer[] {
   const hasWork = ({ matches }: SnippetOffer) => matches.length > 0;
-  if (applications.length === 0) return [{ ...snippetNeeds(snippets, document, root), folder: '.' }].filter(hasWork);
-  const found = snippetsInDocument(snippets, document);
+  const found = matches.map((match) => withOwnModule(match, document.text));
+  if (applications.length === 0) return [{ ...needsOf(found, snippets, document, root, [root]), folder: '.' }].filter(hasWork);
   const projects = applications.map(({ project }) => project);
   const pathFrom = (folder: string) => document.path && pathSeenFrom(folder, document.path);
   const offerOf = (matches: readonly SnippetMatch[], { folder, project }: Application): SnippetOffer => ({
@@ -108,6 +111,7 @@ function needsOf(
   const matches = new Set<SnippetMatch>();
   const steps = new Map<SnippetMatch, readonly string[]>();
   const warnings: string[] = [];
+  const conflicts: PlanConflict[] = [];
   const add = (match: SnippetMatch, written: readonly CodeFile[]) => {
     for (const { path, text, what } of written.filter((file) => file.text !== current.files.get(file.path))) {
       files.set(path, { path, text, what, ...(before.has(path) && { edit: true }) });
@@ -127,6 +131,7 @@ function needsOf(
     const addsTopology = needsTopology && !hasDevelopmentTopology(current);
     const installed = installAround(match, snippets, current, addsTopology);
     add(match, installed.files);
+    conflicts.push(...(installed.conflicts ?? []));
     if (addsTopology) warnings.push(...bootWarnings(installed.configuration.map(({ text }) => text).join('\n')));
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
@@ -145,7 +150,13 @@ function needsOf(
   const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
   notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
   const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
-  return { matches: offered, files: [...files.values()], notes: [...new Set(notes)], ...(needsMesh && { needsMesh }) };
+  return {
+    matches: offered,
+    files: [...files.values()],
+    notes: [...new Set(notes)],
+    ...(conflicts.length > 0 && { conflicts: distinctBy(conflicts, ({ message }) => message) }),
+    ...(needsMesh && { needsMesh }),
+  };
 }
 
 function warningsFor(match: SnippetMatch, { path, text }: SnippetDocument, project: ProjectFacts): readonly string[] {
@@ -166,9 +177,6 @@ function lacksDiscovery({ snippet }: SnippetMatch, project: ProjectFacts, applic
   if (snippet.prefix !== 'ra-cluster' || project.dependencies.includes('ra')) return false;
   return [project, ...applications].every((one) => (discoveryOf(one)?.library ?? 'dns_cluster') === 'dns_cluster');
 }
-
-const supervisorTextsOf = ({ supervisors = [], files }: ProjectFacts): readonly string[] =>
-  supervisors.map((path) => files.get(path) ?? '');
 
 /** Where inserted settings end is only an estimate, so the user adds their guard. */
 function guardNotes({ snippet }: SnippetMatch, project: ProjectFacts): readonly string[] {
@@ -192,7 +200,7 @@ function firstRunNotes({ snippet, names }: SnippetMatch, project: ProjectFacts):
 
 function importConfig(path: string, { files }: ProjectFacts): readonly CodeFile[] {
   const text = files.get(path) ?? '';
-  if (/\b(?:import|use)[ (]+(?:Mix\.)?Config\b/.test(maskLiterals(text))) return [];
+  if (factsIn(text, path).declarations.some(({ subject }) => subject === 'Config' || subject === 'Mix.Config')) return [];
   return [{ path, text: `import Config${lineEnding(text).repeat(2)}${text.replace(/^\s*\n/, '')}`, what: 'Imports `Config`.' }];
 }
 
@@ -207,10 +215,10 @@ function installAround(
   const typedRepo = names.get('MyApp.Repo') ?? repo;
   const project = typedRepo === repo ? facts : { ...facts, repo: typedRepo };
   const write = writerFor(match, project);
-  const supervisors = supervisorTextsOf(project);
-  const whole = recipeAround(snippet, snippets, (child) => isStarted(supervisors, write(child)));
+  const started = (project.supervisors ?? []).flatMap((path) => exprsOf(factsIn(project.files.get(path) ?? '', path)));
+  const whole = recipeAround(snippet, snippets, (child) => hasChild(started, write(child)));
   const isUnnamed = !snippet.include && !names.has(ownModuleOf(snippet));
-  const code = maskLiterals(sampleOf(snippet));
+  const code = withMaskedLiterals(sampleOf(snippet));
   // The settings belong to the application that the code reads them from.
   const reads = (/_env!?\(:my_app\b/.test(code) && names.get('my_app')) || app;
   const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : withApplication(whole, reads === app ? 'my_app' : reads);
@@ -219,10 +227,11 @@ function installAround(
     const missing = adapted.pieces.flatMap((piece) => missingPartOf(piece, project, write));
     // The overrides for a drill come only with the settings that they override.
     const overrides = missing.some(isRuntime) ? adapted.pieces.filter((piece) => isRuntime(piece) && blocksOf(piece[1]).length === 0) : [];
-    const own: Recipe = { ...adapted, pieces: [...missing, ...overrides, [snippetPath, code, '']] };
+    const requirements = { ...snippet.setup?.requirements, ...adapted.requirements };
+    const own: Recipe = { ...adapted, requirements, pieces: [...missing, ...overrides, [snippetPath, code, '']] };
     return addsTopology && !isUnnamed ? withTopology(own, snippets, project) : own;
   };
-  const installed = install({ ...recipe, adapt }, project, app, write);
+  const installed = withProposals(install({ ...recipe, adapt }, project, app, write));
   return { ...installed, files: installed.files.filter(({ path, edit }) => path !== snippetPath && (edit || !project.files.has(path))) };
 }
 

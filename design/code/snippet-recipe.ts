@@ -1,4 +1,6 @@
 /** Derives from a snippet's code, and from the wizard's recipe for it, what must be set up around it. All names are sample names. */
+
+import { withMaskedLiterals } from '../../core/elixir/tokens';
 import type { OptionId } from '../decide/ids';
 import { settingsIn } from './config-file';
 import { productionCodeOf } from './deployment/existing';
@@ -7,7 +9,6 @@ import { mainModulePath, type Recipe, type RecipeFile } from './recipe';
 import { recipes } from './recipes';
 import { ownModuleOf, sampleOf } from './snippet-match';
 import { isConfiguration, type Snippet } from './snippets';
-import { maskLiterals } from './source';
 import type { ProjectFacts } from './types';
 
 const modulesOf = (code: string): readonly string[] => code.match(/(?<=^defmodule )\S+/gm) ?? [];
@@ -15,12 +16,12 @@ const namesIn = (code: string): readonly string[] => code.match(/\bMyApp(?:\.[A-
 
 /** Returns a recipe without the snippet's own code. `starts` says whether the project starts a child already. */
 export function recipeAround(snippet: Snippet, snippets: readonly Snippet[], starts: (child: string) => boolean): Recipe {
-  const code = maskLiterals(sampleOf(snippet));
+  const code = withMaskedLiterals(sampleOf(snippet));
   const { packages: needs = [], recipe: [option, key = ''] = [] } = snippet.setup ?? {};
   if (needsKeeper(code)) return { needs, pieces: [], adapt: (recipe, target) => ({ ...recipe, ...addKeeper(target) }) };
   if (ownModuleOf(snippet) === keeperModule)
     return { needs, pieces: [], adapt: (recipe, target) => ({ ...recipe, children: addKeeper(target).children }) };
-  if (settingsIn('', code).some(({ app }) => app === 'libcluster'))
+  if (settingsIn('', sampleOf(snippet)).some(({ app }) => app === 'libcluster'))
     return { needs, pieces: [], children: starts(discoveryChild) ? [] : [discoveryChild] };
   // A test or a migration runs code that is set up by its own snippet.
   if (snippet.include && !isConfiguration(snippet)) return { needs, pieces: [] };
@@ -85,7 +86,7 @@ function settingsReadBy(code: string, own: string, snippets: readonly Snippet[])
   const found = snippets.find((one) => isConfiguration(one) && !one.setup?.recipe && /-(?:config|topology)$/.test(one.prefix) && sets(one));
   if (!found) return [];
   const readsOwnKey = /_env!?\(:\w+, __MODULE__\b/.test(code);
-  const blocks = blocksOf(sampleOf(found)).filter((block) => readsOwnKey || namesIn(maskLiterals(block)).length === 0);
+  const blocks = blocksOf(sampleOf(found)).filter((block) => readsOwnKey || namesIn(withMaskedLiterals(block)).length === 0);
   const text = blocks.join('\n\n').replace(/\bMyApp\.[A-Z]\w*/g, own);
   return [['config/runtime.exs', `import Config\n\n${text}\n`, `${found.title}.`]];
 }

@@ -3,8 +3,8 @@ import { namesOf } from './names';
 import { runtimeConfigOf } from './release-config';
 import { belongsIn, usualPrefixes } from './snippet-completion';
 import { sampleOf } from './snippet-match';
-import { type Application, pathSeenFrom, type SnippetOffer, snippetOffers, snippetsInDocument } from './snippet-needs';
-import { bodyFor, isConfiguration, isTopology, type Snippet } from './snippets';
+import { pathSeenFrom, type SnippetOffer, snippetsInDocument } from './snippet-needs';
+import { bodyFor, fileNameOf, isConfiguration, isTopology, type KnownNames, type Snippet } from './snippets';
 import type { MixProjectReader, ProjectFacts } from './types';
 
 /** The usual ones, the other topologies, and the other snippets for `:ra`. */
@@ -22,25 +22,17 @@ export interface StarterFile {
   readonly text: string;
 }
 
-/** The files that are not named after their snippet's prefix. */
-const fileNames: Readonly<Record<string, string>> = {
-  'ra-cluster': 'raft',
-  'ra-group': 'store',
-  'ra-raft': 'store',
-  'ra-stock-test': 'stock',
-};
-
 /** Settings go at the end of the runtime configuration, and a module gets a file of its own. Returns a line if the snippet is there already. */
 export async function placeOfStarter(
   snippet: Snippet,
   snippets: readonly Snippet[],
   project: ProjectFacts,
   read: MixProjectReader['read'],
-  sources: readonly string[] = [],
+  known?: KnownNames,
 ): Promise<StarterFile | { readonly path: string; readonly line: number }> {
   const isSetting = isConfiguration(snippet);
   for (let number = 1; ; number++) {
-    const name = `${namesOf(project).app}/${fileNames[snippet.prefix] ?? snippet.prefix.replace('ra-', '')}${number > 1 ? number : ''}`;
+    const name = `${namesOf(project).app}/${fileNameOf(snippet)}${number > 1 ? number : ''}`;
     const ownFile = belongsIn(snippet, `lib/${name}.ex`) ? `lib/${name}.ex` : `test/${name}_test.exs`;
     const path = isSetting ? runtimeConfigOf(project) : ownFile;
     const text = (await read(path)) ?? '';
@@ -49,20 +41,14 @@ export async function placeOfStarter(
     // `ra-cluster` brings this topology without its DNS branch, which can be too little for a match.
     const branch = snippet.prefix === 'libcluster-topology' ? text.split('\n').indexOf('if cluster_nodes != [] do') : -1;
     if (branch >= 0 && text.includes('config :libcluster')) return { path, line: branch };
-    const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path, sources })] })}\n`;
+    const code = `${sampleOf({ ...snippet, body: [bodyFor(snippet, { project, path, known })] })}\n`;
     if (text.trim() === '') return { path, text: isSetting ? `import Config\n\n${code}` : code };
     if (isSetting) return { path, text: text + (text.endsWith('\n') ? '\n' : '\n\n') + code };
   }
 }
 
 /** The offers for a file that is not written yet. Each writes that file too, so that one preview has the whole change. */
-export function starterOffers(
-  snippets: readonly Snippet[],
-  file: StarterFile,
-  project: ProjectFacts,
-  applications: readonly Application[],
-): readonly SnippetOffer[] {
-  const offers = snippetOffers(snippets, file, project, applications);
+export function starterOffers(file: StarterFile, offers: readonly SnippetOffer[]): readonly SnippetOffer[] {
   return (offers.length > 0 ? offers : [{ folder: '.', matches: [], files: [], notes: [] }]).map((offer) => {
     const own = { path: pathSeenFrom(offer.folder, file.path), text: file.text, what: 'Has the snippet.', edit: true } as const;
     return offer.files.some(({ path }) => path === own.path) ? offer : { ...offer, files: [own, ...offer.files] };

@@ -1,7 +1,6 @@
 /** Reads the shipped snippets, and fills them with the names that a project declares. */
 import { camelCase, fillProjectNames, namesOf } from './names';
-import { moduleInPath, moduleNameVariable, withSampleNames } from './snippet-names';
-import { maskLiterals, moduleAt } from './source';
+import { moduleInPath, moduleNameVariable, withNamesFromPath, withSampleNames } from './snippet-names';
 import type { ProjectFacts } from './types';
 
 export interface Snippet {
@@ -17,6 +16,8 @@ export interface Snippet {
 /** What a snippet needs, as far as its code does not show it. VS Code ignores this field. */
 export interface SnippetSetup {
   readonly packages?: readonly string[];
+  /** The versions of the packages, where the code needs more than the usual one. */
+  readonly requirements?: Readonly<Record<string, string>>;
   /** The wizard's recipe that has the snippet's template. */
   readonly recipe?: readonly [option: string, key: string];
   /** The template's name for the module in the first tab stop, unless it is `MyApp.Thing`. */
@@ -49,6 +50,16 @@ export function isTopology(snippet: Snippet): boolean {
   return isConfiguration(snippet) && snippet.prefix.startsWith('libcluster-');
 }
 
+/** The names in a project that a new snippet refers to, or must not take. */
+export interface KnownNames {
+  readonly modules: readonly string[];
+  /** The modules with `@behaviour :ra_machine`. */
+  readonly machines: readonly string[];
+  /** The modules that read a setting under their own name, and the keys that they take from it. */
+  readonly readers: readonly { readonly module: string; readonly app: string; readonly keys: readonly string[] }[];
+  readonly topologies: readonly string[];
+}
+
 /** Where a snippet is inserted. */
 export interface SnippetTarget {
   /** Without a project, the editor takes the names from the file's path. */
@@ -57,19 +68,22 @@ export interface SnippetTarget {
   readonly path?: string | undefined;
   /** The document after the cursor. */
   readonly after?: string;
-  /** The texts in which to look for a module that the snippet refers to, the most relevant first. */
-  readonly sources?: readonly string[];
+  readonly known?: KnownNames | undefined;
 }
 
 /** The snippet's text, in the snippet syntax of VS Code. */
-export function bodyFor(snippet: Snippet, { project, path, after = '', sources = [] }: SnippetTarget): string {
-  const needsComma = isListItem(snippet) && /^\s*[A-Z{:%]/.test(maskLiterals(after));
+export function bodyFor(snippet: Snippet, { project, path, after = '', known }: SnippetTarget): string {
+  const needsComma = isListItem(snippet) && /^(?:\s|#.*\r?\n)*[A-Z{:%]/.test(after);
   const body = snippet.body.join('\n').replace(/\$0$/, (cursor) => (needsComma ? `,${cursor}` : cursor));
-  const sample = withSampleNames(body);
-  const existing = existingModule(sample, sources);
+  const existing = known && existingModule(withSampleNames(body), known);
   // An umbrella root has no application name, so fall back to the one in the module that reads the setting.
   const app = project?.app ?? existing?.app;
-  if (app === undefined) return body;
+  const topologies = known?.topologies ?? [];
+  const isTaken = app === undefined ? topologies.length > 0 : topologies.includes(app);
+  const named = (text: string) =>
+    isTaken ? withTopologyName(text, freeName(snippet.prefix.replace(/^libcluster-/, '').replaceAll('-', '_'), topologies)) : text;
+  const sample = named(withSampleNames(body));
+  if (app === undefined) return isTaken ? withNamesFromPath(sample) : body;
   const declared = { ...project, app };
   const { module, repo } = namesOf(declared);
   let text = repo.endsWith('.Repo') ? sample : withRepoAlias(sample);
@@ -78,10 +92,41 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
   if (path === undefined) return text;
   // Use the declared namespace, because a path loses capitalization such as `MyAPI`.
   const own = moduleInPath(path).replace(new RegExp(`^${camelCase(app)}(?=(?:Web)?(?:\\.|$))`), module);
-  return text.replace(moduleNameVariable, () => own.replace(/[$}\\]/g, '\\$&'));
+  const taken = [...(known?.modules ?? []), ...Object.keys(project?.defined?.modules ?? {})];
+  const [head = ''] = text.replace(moduleNameVariable, '').split('\n', 1);
+  const suffix = /^defmodule \$\{\d+:\}(\S*) do$/.exec(head)?.[1];
+  const free =
+    suffix !== undefined && taken.includes(own + suffix)
+      ? freeName(`${own}.${camelCase(fileNameOf(snippet).replaceAll('-', '_'))}`, taken, suffix)
+      : own;
+  return text.replace(moduleNameVariable, () => free.replace(/[$}\\]/g, '\\$&'));
 }
 
-/** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `sources`. */
+/** The files that are not named after their snippet's prefix. */
+const fileNames: Readonly<Record<string, string>> = {
+  'ra-cluster': 'raft',
+  'ra-group': 'store',
+  'ra-raft': 'store',
+  'ra-stock-test': 'stock',
+};
+
+export const fileNameOf = ({ prefix }: Snippet): string => fileNames[prefix] ?? prefix.replace(/^ra-/, '');
+
+function freeName(name: string, taken: readonly string[], suffix = ''): string {
+  for (let number = 1; ; number++) {
+    const numbered = number > 1 ? name + number : name;
+    if (!taken.includes(numbered + suffix)) return numbered;
+  }
+}
+
+/** Gives the topology a tab stop of its own. Its first one may be mirrored where the application's name is meant. */
+function withTopologyName(body: string, name: string): string {
+  const topology = /(?<=\btopologies: \[\s{0,20})\$\{(\d+)(:my_app)?\}(?=: \[)/g;
+  const [, stop, sample = ''] = topology.exec(body) ?? [];
+  return stop === undefined ? body : body.replace(topology, `\${99:${name}}`).replace(`\${${stop}}`, `\${${stop}${sample}}`);
+}
+
+/** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `known`. */
 export function refersToModule({ body }: Snippet): boolean {
   return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
 }
@@ -98,37 +143,25 @@ export function likelySources(paths: readonly string[], project: ProjectFacts | 
   return [...new Set([...named, ...started, ...shallowFirst])].slice(0, maxSources);
 }
 
-/**
- * Returns the placeholder module that a snippet configures or uses as its state machine, and a pattern that finds the real module in
- * source.
- */
-function referenceIn(body: string): { readonly sample: string; readonly evidence: RegExp } | undefined {
-  if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine', evidence: /@behaviour :ra_machine\b/ };
-  const [, sample, key] = /^\s*config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
-  if (sample === undefined) return undefined;
-  return { sample, evidence: new RegExp(`_env!?\\(:(\\w+), __MODULE__\\b.*:${key}\\b`) };
+/** The placeholder module that a snippet uses as its state machine, or that it configures, with the first key. */
+function referenceIn(body: string): { readonly sample: string; readonly key?: string | undefined } | undefined {
+  if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine' };
+  const [, sample, key] = /^ *config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
+  return sample === undefined ? undefined : { sample, key };
 }
 
-interface ExistingModule {
-  readonly sample: string;
-  readonly name: string;
-  readonly app: string | undefined;
-}
-
-function existingModule(body: string, sources: readonly string[]): ExistingModule | undefined {
-  const reference = referenceIn(body);
-  if (!reference) return undefined;
-  for (const text of sources.filter((source) => reference.evidence.test(source))) {
-    const code = maskLiterals(text);
-    const found = reference.evidence.exec(code);
-    const name = found && moduleAt(code, found.index);
-    if (name) return { sample: reference.sample, name, app: found[1] };
-  }
-  return undefined;
+function existingModule(
+  body: string,
+  { machines, readers }: KnownNames,
+): { sample: string; name: string; app: string | undefined } | undefined {
+  const { sample, key } = referenceIn(body) ?? {};
+  const reader = readers.find(({ keys }) => key !== undefined && keys.includes(key));
+  const name = key === undefined ? machines[0] : reader?.module;
+  return sample && name ? { sample, name, app: reader?.app } : undefined;
 }
 
 /** Adds `as: Repo` to the `alias` line that holds or mirrors the repo's tab stop, because snippets refer to the repo as `Repo`. */
 function withRepoAlias(body: string): string {
   const [, stop] = /\$\{(\d+):MyApp\.Repo\}/.exec(body) ?? [];
-  return body.replace(/alias \$\{(\d+)[^}]*\}$/gm, (alias, index) => (index === stop ? `${alias}, as: Repo` : alias));
+  return body.replace(/alias \$\{(\d+)(?::[\w.]*)?\}$/gm, (alias, index) => (index === stop ? `${alias}, as: Repo` : alias));
 }

@@ -30,6 +30,9 @@ export interface GeneratedCode {
   readonly notes: readonly Step[];
   /** Lines for Elixir code that is never edited, such as the user's own topology. */
   readonly manual?: readonly ManualEdit[];
+  /** Edits whose place is only likely: the whole text of each file, with its other edits. They apply only if the user accepts `conflicts`. */
+  readonly proposals?: readonly CodeFile[];
+  readonly conflicts?: readonly PlanConflict[];
   /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */
   readonly refused?: string;
   /** Set if the design's name is that of a module or table of the project. `text` is repeated in `notes`. `free` is a name to use instead. */
@@ -82,6 +85,14 @@ export interface CodeFile {
   readonly edit?: true;
 }
 
+/** A line that the user must check for an edit to be right. */
+export interface PlanConflict {
+  readonly path: string;
+  /** Zero-based, in the text before any edit. */
+  readonly line: number;
+  readonly message: string;
+}
+
 export interface ManualEdit {
   readonly path: string;
   /** Only the new lines. */
@@ -128,6 +139,8 @@ export interface ProjectFacts {
   readonly namedByAddress?: string;
   /** The same, for a discovery that no file turns on. A platform's secret still may. */
   readonly idleByAddress?: string;
+  /** Set if its configuration or supervisors have a discovery for production. */
+  readonly hasDiscovery?: true;
   /** Set if it has a discovery, and no file turns one on. */
   readonly isDiscoveryIdle?: true;
   /** The number of nodes that the review states, or the members of a generated store if they are more. */

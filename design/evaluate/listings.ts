@@ -1,7 +1,7 @@
 /** Extracts listings from generated code for the evaluation: setup, test commands and public calls. */
 
+import { maskNestedCode, splitAtCommas } from '../code/line-breaks';
 import { dependencyText } from '../code/mix-file';
-import { closingOffset, maskLiterals, slice, splitTopLevel } from '../code/source';
 import type { GeneratedCode } from '../code/types';
 import type { Listing } from './types';
 
@@ -68,11 +68,8 @@ function docSummaryComment(attributes: string): string {
 
 /** The parameters that a caller must give, from the text that follows a function's name. */
 function parametersOf(head: string): string {
-  const code = maskLiterals(head);
-  const end = head.startsWith('(') ? closingOffset(code, 1) : undefined;
-  if (end === undefined) return '';
-  return splitTopLevel(code, { start: 1, end })
-    .map((range) => slice(head, range))
+  const [, { length } = ''] = /^\((_*)\)/.exec(maskNestedCode(head.split('\n\n', 1)[0] ?? '')) ?? [];
+  return splitAtCommas(head.slice(1, 1 + length))
     .filter((parameter) => !parameter.includes('\\\\'))
     .map((parameter) => (parameter.split(' = ').at(-1) ?? '').trim().replace(/^_/, ''))
     .join(', ');

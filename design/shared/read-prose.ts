@@ -56,7 +56,7 @@ function itemOf(item: ListItem, line: number, fail: Fail): Item {
 
 /** Joins wrapped lines, and checks that `{{if}}` and `{{end}}` are balanced. */
 function textOf(written: string, line: number, fail: Fail): string {
-  const text = written.trim().replace(/\s*\n\s*/g, ' ');
+  const text = written.trim().replace(/\s+/g, (space) => (space.includes('\n') ? ' ' : space));
   let open = 0;
   for (const [, word] of text.matchAll(/\{\{(if |else\}\}|end\}\})/g)) {
     if (word !== 'if ' && open === 0) fail(line, `\`{{${word}\` has no \`{{if …}}\`.`);

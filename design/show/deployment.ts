@@ -3,8 +3,8 @@ import { backtickedName, codeSpan, fencedCodeLines, languageOf, proseMarkdown } 
 import { joinWithAnd } from '../../core/text/words';
 import { correctIt } from '../code/requirements/nodes-connect';
 import type { Example, RequirementResult } from '../code/requirements/types';
-import { indented } from '../code/source';
 import { stepsOfKind } from '../code/steps';
+import { indented } from '../code/text';
 import type { GeneratedCode } from '../code/types';
 
 export const checklistTitle = 'Before you deploy';

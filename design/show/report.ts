@@ -35,11 +35,11 @@ export interface Report {
   readonly verbatim?: string;
 }
 
-/** Generates the code and the evaluation for a decision. Throws if the decision has no kind yet. */
-export function reportOf(decided: Decision, project: ProjectFacts): Report {
+/** Generates the evaluation for a decision, and its code unless that is given. Throws if the decision has no kind yet. */
+export function reportOf(decided: Decision, project: ProjectFacts, planned?: GeneratedCode): Report {
   const [option, use] = [selectedOptionOf(decided), useCaseOf(decided.situation)];
   if (!option || !use) throw new Error('Choose what to design first.');
-  const code = codeForSelection(decided, project);
+  const code = planned ?? codeForSelection(decided, project);
   const selected = withStepsFor(code, use, option);
   const decision = { ...inProjectTerms(decided, project), ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
@@ -60,6 +60,11 @@ export function codeForSelection(decision: Decision, project: ProjectFacts): Gen
   return unwritten && code.files.length > 0 ? { ...code, notes: [{ kind: 'code', text: unwritten }, ...code.notes] } : code;
 }
 
+/** The facts without the files. Code for them has the project's names, is fitted to nothing, and needs no parser. */
+export function withoutFiles({ defined: _defined, ...facts }: ProjectFacts): ProjectFacts {
+  return { ...facts, supervisors: [], files: new Map() };
+}
+
 /** Returns the document title: the design's name, or else the kind's label. */
 export function titleOf({ name, kind }: Situation): string {
   const title = name ?? kindQuestion.choices?.find(({ id }) => id === kind)?.text ?? 'Undecided';
@@ -75,6 +80,7 @@ export function reportJson({ decision, evaluation, code, inferences, verbatim }:
     tested: code.tested,
     deployment: code.requirements,
     remainingSteps: remainingSteps(code),
+    conflicts: code.conflicts?.map((conflict) => ({ ...conflict, line: conflict.line + 1 })),
     savedText: verbatim,
   };
 }

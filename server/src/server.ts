@@ -44,6 +44,7 @@ import {
   outlookRequest,
   type ProjectReview,
   type ProjectStatus,
+  planRequest,
   type ReleaseSetupParams,
   racesInFile,
   releaseSetupRequest,
@@ -306,6 +307,9 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     outlookRequest,
     async ({ uri, files: changed }: OutlookParams) =>
       (await outlookAt(workspace, rules, normalizedPathOf(URI.parse(uri)), changed, files.yieldIfDue)) ?? null,
+  );
+  connection.onRequest(planRequest, async ({ call }: { call: string }) =>
+    (await import('./project/plan')).answerPlan(call, workspace, files, extract),
   );
   connection.onShutdown(() => diagnostics.stop());
 

@@ -1,5 +1,7 @@
 /** Tests that the wizard has core's facts about a project, wherever its files keep them. */
+import '../support/parser';
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { decide as decideTool } from '../../cli/src/assistant/tools';
@@ -108,4 +110,17 @@ test('without core, the wizard infers no answer, and refuses to edit the project
   const project = await projectFacts({ now: 0, list: async () => [], read: async (file) => files[file] });
   assert.deepEqual([situationFromProject(project), project.dependencies, project.supervisors], [{ app: 'shop' }, [], []]);
   assert.match(codeForOption('ra', 'inventory', 'stock', project).refused ?? '', /could not read this project.*netsplit\.maxFiles/);
+});
+
+test('`--apply` prints an edit whose place is only likely and applies the rest, until its conflict is accepted', async (t) => {
+  const application = supervisor('Shop.Application', 'Shop.Worker').replace('Supervisor.start_link', 'Other.run');
+  const cwd = directory(t, { 'mix.exs': mix(''), 'lib/shop/application.ex': application });
+  const read = (file: string) => readFileSync(path.join(cwd, file), 'utf8');
+  const run = (...flags: string[]) => netsplit(['decide', '--kind', 'cluster', '--code', '.', '--apply', ...flags], { cwd });
+  const { stderr } = await run();
+  assert.match(stderr, /Not applied, because of 1 conflict:\nlib\/shop\/application\.ex:3: Check that.*\n[\s\S]*\+ +\{Cluster\.Supervisor/);
+  assert.doesNotMatch(stderr.split('Not applied')[0] ?? '', /Supervises/);
+  assert.deepEqual([read('lib/shop/application.ex'), read('mix.exs').includes(':libcluster')], [application, true]);
+  assert.match((await run('--accept-conflicts')).stderr, /Accepted 1 conflict/);
+  assert.match(read('lib/shop/application.ex'), /Shop\.Worker,\s+\{Cluster\.Supervisor/);
 });

@@ -1,4 +1,5 @@
 /** Tests that generated code compiles without warnings, and works on real nodes that are partitioned and killed. */
+import '../support/parser';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -5,9 +5,9 @@ import path from 'node:path';
 import { before, beforeEach, describe, test } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
-import { snippetNeeds } from '../../design/code/snippet-needs';
 import { writeProject } from '../support/lab';
-import { expand, snippet, snippets } from '../support/snippets';
+import { snippetNeeds } from '../support/snippet-needs';
+import { expand, snippet } from '../support/snippets';
 import { type Network, startNetwork, withNamespaces } from './namespaces/network';
 import { mixNew } from './namespaces/release';
 import type { Terminal } from './namespaces/terminal';
@@ -45,7 +45,7 @@ describe('a cluster in development', withNamespaces, () => {
     for (const [, prefix = '', file = ''] of insertions) {
       const text = `${read(file)}\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`.trimStart();
       writeProject({ [file]: text }, root);
-      for (const added of snippetNeeds(snippets, { path: file, text }, await mixProjectAt(root)).files)
+      for (const added of snippetNeeds({ path: file, text }, await mixProjectAt(root)).files)
         writeProject({ [added.path]: added.text }, root);
     }
     getDependencies(libraries, root);

@@ -6,7 +6,9 @@ import path from 'node:path';
 import test from 'node:test';
 import { hasDiscovery } from '../../client/src/cluster/discovery';
 import type { ChangeOutlook, ReleaseSetup } from '../../core/libraries/release-setup';
-import { type ClusterFacts, clusterFactsRequest, outlookRequest, releaseSetupRequest } from '../../core/workspace/protocol';
+import { type ClusterFacts, clusterFactsRequest, outlookRequest, planRequest, releaseSetupRequest } from '../../core/workspace/protocol';
+import type { GeneratedCode, ProjectFacts } from '../../design/code/types';
+import { fromWire, toWire } from '../../design/shared/wire';
 import { write } from '../cli/netsplit';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
@@ -79,4 +81,18 @@ test('the wizard gets the deployment of a folder, and the findings that a change
   const files = [{ path: 'lib/shop.ex', text: 'defmodule Shop do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n' }];
   const { findings } = (await connection.sendRequest(outlookRequest, { uri, files })) as ChangeOutlook;
   assert.match(findings.join(), /lib\/shop.ex:2.*remote-process-alive/);
+});
+
+test('the server plans code for a project with its unsaved changes', async (t) => {
+  const folder = temporaryFolder(t);
+  const mix = (deps: string) => `defmodule Shop.MixProject do\n  def project, do: [app: :shop, deps: [${deps}]]\nend\n`;
+  writeFileSync(path.join(folder, 'mix.exs'), mix(''));
+  const uri = uriOf(folder);
+  const { connection } = await startEditor(t, inMemory, { folders: [uri] });
+  const plan = async <Answer>(...call: unknown[]) => fromWire<Answer>(await connection.sendRequest(planRequest, { call: toWire(call) }));
+  const unsaved = new Map([[uriOf(path.join(folder, 'mix.exs')), mix('{:plug, "1.0.0"}')]]);
+  const project = await plan<ProjectFacts>('project', { uri, scope: 'whole', unsaved });
+  const { files } = await plan<GeneratedCode>('code', { kind: 'cluster' }, project);
+  assert.match(files.find((file) => file.path === 'mix.exs')?.text ?? '', /\[\{:plug, "1.0.0"\}, \{:libcluster/);
+  await assert.rejects(plan('toString'), /has no toString/);
 });

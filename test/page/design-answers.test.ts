@@ -1,7 +1,10 @@
 /** Tests that the design page records only the answers that the user gave, and for the use case that they were given for. */
+import '../support/parser';
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { questionsFor } from '../../design/decide/decide';
+import type { Situation } from '../../design/decide/types';
+import { planner } from '../../design/show/planner';
 import { closeBrowser, type DesignPage, openPage, violations } from './browser';
 
 after(closeBrowser);
@@ -75,11 +78,38 @@ test('an assumed or skipped answer is a statement', async () => {
 
 test('the page offers a free name for one that collides', async () => {
   const design = await openPage({ ...size, state: { answers: { ...stock, name: 'stock' } } });
-  const defined = { modules: { 'Shop.Stock': ['lib/shop/stock.ex', 0] }, tables: {} };
-  await design.tell({ type: 'project', project: { app: 'shop', dependencies: [], files: [], defined } });
+  const defined = { modules: { 'Shop.Stock': ['lib/shop/stock.ex', 0] }, tables: {} } as const;
+  const project = { app: 'shop', dependencies: [], files: [['mix.exs', '']], defined } as const;
+  await design.tell({ type: 'project', project });
+  const { id, answers } = await design.asked('plan');
+  await design.tell({ type: 'code', id, code: planner.code(answers as Situation, { ...project, files: new Map(project.files) }) });
   await design.page.locator('.naming').getByText('does not convert').waitFor();
   await design.picture('design name collides');
   await button(design, 'Use that name').click();
   await design.page.locator('h1:focus', { hasText: 'stock_v2' }).waitFor();
   assert.equal(await design.page.locator('.naming').count(), 0);
+});
+
+test('the page lists only the code that the extension planned for its current answers', async () => {
+  const design = await openPage({ ...size, state: { answers: { kind: 'cluster' }, tab: 'code' } });
+  const files = [['mix.exs', 'defmodule Shop.MixProject do\n  def project, do: [app: :shop, deps: [{:earlier, "1.0.0"}]]\nend\n']] as const;
+  const project = { app: 'shop', dependencies: [], files };
+  const answer = async ({ id, answers }: { id: string; answers: unknown }, name: string) => {
+    const code = planner.code(answers as Situation, { ...project, files: new Map([['mix.exs', files[0][1].replace('earlier', name)]]) });
+    await design.tell({ type: 'code', id, code: { ...code, files: code.files.filter(({ path }) => path === 'mix.exs') } });
+  };
+  await design.tell({ type: 'project', project });
+  const first = await design.asked('plan');
+  await design.page.getByText('Fitting the code').waitFor();
+  await answer(first, 'earlier');
+  await design.page.locator('.files', { hasText: ':earlier' }).waitFor();
+
+  await design.tell({ type: 'project', project });
+  await design.page.getByText('Fitting the code').waitFor();
+  await answer(first, 'earlier');
+  await design.tell({ type: 'trials', trials: [] });
+  await design.page.evaluate(() => new Promise(requestAnimationFrame));
+  assert.equal(await design.page.locator('.files').count(), 0);
+  await answer(design.said.findLast((message) => message.type === 'plan') ?? first, 'later');
+  await design.page.locator('.files', { hasText: ':later' }).waitFor();
 });

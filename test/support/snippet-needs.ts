@@ -1,10 +1,19 @@
 /** Inserts snippets into a project in memory, and accepts what the editor then offers. */
+import './parser';
 import type { ReleaseSetup } from '../../core/libraries/release-setup';
 import { applicationAt } from '../../core/project/application';
 import { unread } from '../../design/code/deployment/existing';
+import { knownNamesIn } from '../../design/code/known-names';
 import { projectFacts } from '../../design/code/project';
-import { snippetNeeds } from '../../design/code/snippet-needs';
-import { bodyFor } from '../../design/code/snippets';
+import {
+  type Application,
+  type SnippetDocument,
+  type SnippetNeeds,
+  snippetOffers,
+  snippetsInDocument,
+} from '../../design/code/snippet-needs';
+import { bodyFor, isConfiguration } from '../../design/code/snippets';
+import type { ProjectFacts } from '../../design/code/types';
 import { projectOf } from './formation';
 import { expand, snippet, snippets } from './snippets';
 
@@ -24,8 +33,16 @@ export const factsOf = (files: Files, now = Date.UTC(2030, 0)) =>
     list: async (folder) => Object.keys(files).flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : [])),
   });
 
+export const offersOf = (document: SnippetDocument, project: ProjectFacts, applications: readonly Application[] = []) =>
+  snippetOffers(snippetsInDocument(snippets, document), snippets.filter(isConfiguration), document, project, applications);
+
+export function snippetNeeds(document: SnippetDocument, project: ProjectFacts): SnippetNeeds {
+  const [{ folder: _folder, ...needs } = { folder: '.', matches: [], files: [], notes: [] }] = offersOf(document, project);
+  return needs;
+}
+
 export async function needsOf(files: Files, path: string) {
-  return snippetNeeds(snippets, { path, text: files[path] ?? '' }, await factsOf(files));
+  return snippetNeeds({ path, text: files[path] ?? '' }, await factsOf(files));
 }
 
 export async function withNeeds(files: Files, path: string): Promise<Files> {
@@ -34,7 +51,8 @@ export async function withNeeds(files: Files, path: string): Promise<Files> {
 
 /** Completes a prefix at the end of a file, after an empty line. */
 export async function withSnippet(files: Files, prefix: string, path: string): Promise<Files> {
-  const body = bodyFor(snippet(prefix), { project: await factsOf(files), path, sources: Object.values(files) });
+  const project = await factsOf(files);
+  const body = bodyFor(snippet(prefix), { project, path, known: knownNamesIn([files[path] ?? '', ...Object.values(files)], project) });
   return { ...files, [path]: (files[path] ? `${files[path]}\n` : '') + expand({ ...snippet(prefix), body: [body] }, path) };
 }
 

@@ -1,5 +1,7 @@
 /** The parts of the MCP tool `decide`'s answer that concern generated code and missing services. */
+
 import { codeSpan, fencedCodeLines, languageOf, numberedList } from '../../../core/text/markdown';
+import { conflictText } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { isUnedited } from '../../../design/code/deployment/stamp';
 import { dependencyText } from '../../../design/code/mix-file';
@@ -31,7 +33,7 @@ export function codeMarkdown(code: GeneratedCode): string {
   const list = checklistLines(checklistOf(code));
   const requirements = list.length > 0 ? [`${checklistTitle}:`, ...list] : [];
   const steps = numberedList([childrenToStartText(code) ?? [], nextSteps(code, 'answer `platform`, and generate the code again')].flat());
-  if (code.files.length === 0 && !code.manual)
+  if (code.files.length === 0 && !code.manual && !code.proposals)
     return [`No files were generated. ${code.none ?? ''}`.trimEnd(), ...steps, ...requirements].join('\n').trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} ${codeSpan(path)}:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
@@ -42,6 +44,7 @@ export function codeMarkdown(code: GeneratedCode): string {
     ...code.configuration.flatMap(({ path, text }) => block('Add to', path, text)),
     ...(code.dependencies.length > 0 ? block('Add to `deps` in', 'mix.exs', code.dependencies.map(dependencyText).join(',\n')) : []),
     ...manualEditLines(code),
+    ...(code.conflicts ?? []).map((conflict) => `Conflict at ${conflictText(conflict)}`),
     ...steps,
     ...requirements,
   ].join('\n');

@@ -57,6 +57,7 @@ const flags: Flags = {
   write: knowledgeBaseFlag,
   code: { value: 'DIR', help: 'write the generated code to this directory; existing files are not changed' },
   apply: { help: 'with --code: also edit mix.exs, the configuration and the supervision tree' },
+  'accept-conflicts': { help: 'with --apply: also make an edit whose place is only likely; then check it' },
   ...cacheFlags,
   ...helpFlag,
 };
@@ -125,7 +126,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
     host.stdout.write(terminalFooter(first, [...parsed.args, ...replies], parsed, host));
   // Write the code last, so that a failure there does not lose a decision that took many answers.
   if (directory === undefined) return 0;
-  await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host, workspace);
+  await writeAllCode([first, ...others], root, directory, parsed.has('accept-conflicts') ? 'all' : parsed.has('apply'), host, workspace);
   const { decision } = reports.find(({ code }) => code.withheld) ?? {};
   if (decision) throw new Failure(`the code for “${titleOf(decision.situation)}” was not written, because it does not fit the load.`);
   return 0;
@@ -142,6 +143,7 @@ function readFlags(parsed: ParsedArguments, host: Host) {
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const directory = parsed.value('code');
   requireCompanionFlag(parsed, 'apply', ['code']);
+  requireCompanionFlag(parsed, 'accept-conflicts', ['apply']);
   const root = readProjectRoot(parsed, host);
   const named = readNameFlag(parsed);
   return { chosenFormat, knowledgeBase, directory, root, named };
@@ -220,7 +222,7 @@ async function writeAllCode(
   [first, ...others]: Reports,
   root: string,
   directory: string,
-  apply: boolean,
+  apply: boolean | 'all',
   host: Host,
   workspace: LazyWorkspace,
 ): Promise<void> {

@@ -9,6 +9,7 @@ import type { Workspace } from '../../../core/workspace/workspace';
 import { withOutlook } from '../../../design/code/outlook';
 import { projectFacts } from '../../../design/code/project';
 import { withRequirements } from '../../../design/code/requirements/needs';
+import { useParser } from '../../../design/code/syntax';
 import type { CodeFile, GeneratedCode, MixProjectReader, ProjectFacts } from '../../../design/code/types';
 import { type CacheStore, openWizardStorage } from '../../../host/cache-files';
 import { withForwardSlashes } from '../../../host/disk';
@@ -47,6 +48,7 @@ function setupAt(root: string, workspace: LazyWorkspace, files: readonly CodeFil
 }
 
 export async function mixProjectAt(root: string, workspace = workspaceAround(root)): Promise<ProjectFacts> {
+  useParser(await (await import('../../../core/elixir/extract')).createExtractor());
   const reader: MixProjectReader = {
     now: Date.now(),
     setup: () => setupAt(root, workspace),

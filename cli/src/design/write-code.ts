@@ -2,10 +2,10 @@
 
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { diffLines, FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { isUtf16, withMark } from '../../../core/text/encoding';
 import { countWithNoun } from '../../../core/text/words';
-import { type Change, type Changes, changesFor, conflictIn, differenceText } from '../../../design/code/changes';
+import { type Change, type Changes, changesFor, conflictIn, differenceText, withProposals } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
 import { nextSteps } from '../../../design/code/steps';
@@ -23,21 +23,22 @@ import { checkedCode, type LazyWorkspace } from './mix-project';
 const diffAdvice = 'To see the diff, run again without `--apply`.';
 
 /**
- * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. Reports the changes and
- * remaining steps on stderr.
+ * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. An edit with a conflict
+ * needs `all`. Reports the changes and remaining steps on stderr.
  */
 export async function writeCode(
-  code: GeneratedCode,
+  planned: GeneratedCode,
   directory: string,
   host: Host,
-  applying: boolean | 'never' = false,
+  applying: boolean | 'all' | 'never' = false,
   /** The paths that earlier calls of this run created. They are not the user's yet, so they are edited without asking. */
   own = new Set<string>(),
   workspace?: LazyWorkspace,
 ): Promise<void> {
-  const apply = applying === true;
+  const apply = applying === true || applying === 'all';
+  const code = applying === 'all' ? withProposals(planned) : planned;
   const root = path.resolve(host.cwd, directory);
-  const shown = (file: CodeFile) => relativePath(host.cwd, path.join(root, file.path));
+  const shown = (file: Pick<CodeFile, 'path'>) => relativePath(host.cwd, path.join(root, file.path));
   if (code.refused) throw new Failure(`nothing was written. ${code.refused}`);
   const changes = await changesOnDisk(code, root, host);
   const { differing } = changes;
@@ -46,6 +47,7 @@ export async function writeCode(
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict} ${diffAdvice}`);
   const checked = await checkedCode(code, root, workspace);
+  const proposed = await changesOnDisk({ ...code, files: code.proposals ?? [] }, root, host);
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
 
@@ -63,6 +65,18 @@ export async function writeCode(
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     say('Add to `deps` in mix.exs:', code.dependencies.map(dependencyText).join(',\n'));
   for (const edit of code.manual ?? []) say(`Change ${shown(edit)} by hand. ${edit.what}`, edit.text.trimEnd().replace(/^(?=.)/gm, '  '));
+  const conflicts = (code.conflicts ?? []).map((one) => `${shown(one)}:${one.line + 1}: ${one.message}`);
+  if (applying === 'all' && conflicts.length > 0) say(`Accepted ${countWithNoun(conflicts.length, 'conflict')}:`, ...conflicts);
+  else if (conflicts.length > 0)
+    say(
+      `Not applied, because of ${countWithNoun(conflicts.length, 'conflict')}:`,
+      ...conflicts,
+      ...[...proposed.created.map((file) => ({ ...file, before: '' })), ...proposed.edited].flatMap((file) => [
+        ...listed([file]),
+        ...changedLines(code.files.find(({ path }) => path === file.path)?.text ?? file.before, file.text),
+      ]),
+      `Make the edit by hand${applying === 'never' ? '' : ', or run again with `--apply --accept-conflicts`'}.`,
+    );
   const steps = nextSteps(checked, 'rerun with `--set platform=kubernetes`, `fly` or `hosts`');
   if (steps.length > 0) say('Next steps', ...steps.map((step, index) => `${index + 1}. ${step}`));
   const list = checklistOf(checked);
@@ -102,6 +116,17 @@ async function changesOnDisk(code: GeneratedCode, root: string, { cwd }: Host): 
   });
   return changesFor({ ...code, files }, async (name) => texts.get(name));
 }
+
+/** Not a patch, so that `git apply` leaves it out. */
+const changedLines = (before: string, after: string): readonly string[] =>
+  diffLines(before.replace(/^\uFEFF/, ''), after.replace(/^\uFEFF/, ''), { stripTrailingCr: true }).flatMap(({ added, removed, value }) =>
+    added || removed
+      ? value
+          .trimEnd()
+          .split('\n')
+          .map((line) => `  ${added ? '+' : '-'} ${line}`.trimEnd())
+      : [],
+  );
 
 function patchOf({ before, text }: Change, name: string): string {
   return formatPatch(structuredPatch(`a/${name}`, `b/${name}`, before, text), FILE_HEADERS_ONLY);

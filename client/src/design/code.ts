@@ -18,9 +18,9 @@ import { localClusterButton } from '../cluster/offer';
 import { showPreview } from '../preview/preview';
 import type { Outcome } from '../workspace/knowledge-base';
 import { chooseProjectOrFolder } from '../workspace/projects';
-import { judgedIn, outlookIn } from './analysis';
+import { codeFor, judgedIn, outlookIn } from './analysis';
 import { showDiff, showNextSteps } from './documents';
-import { projectOf, textOf } from './project';
+import { conflictsIn, plannedTextsIn, projectOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
 export function stateBeforeCodeKey({ app }: ProjectFacts, { module }: GeneratedCode): string {
@@ -45,13 +45,13 @@ export async function previewGeneratedFiles(
   const uriOf = (path: string) => Uri.joinPath(folder, path);
   const shown = (path: string) => workspace.asRelativePath(uriOf(path), false);
   const project = await projectOf(folder);
-  const report = reportOf(decision, project);
+  const report = reportOf(decision, project, await codeFor(decision.situation, project));
   const { code, selected, evaluation } = report;
   const [first] = code.files;
   if (!first && !code.manual && !code.requirements)
     return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes.map(({ text }) => text)].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
-  const changes = await changesFor(code, (path) => textOf(uriOf(path)));
+  const changes = await changesFor(code, plannedTextsIn(folder, project));
   const { created, edited, differing } = changes;
   const diffButton = { title: 'Show Diff', run: () => showDiff(folder, differing) };
   const conflict = conflictIn(changes, code.naming?.free);
@@ -108,6 +108,7 @@ export async function previewGeneratedFiles(
   await showPreview({
     title: `Create the files for ${code.module}`,
     caveats: [code.naming?.text ?? [], kept, left.trim() || []].flat(),
+    conflicts: conflictsIn(folder, code.conflicts),
     warnings,
     steps: remaining,
     checklist,

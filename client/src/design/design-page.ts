@@ -1,5 +1,7 @@
-/** Hosts the webviews of the design wizard and the simulator. They compute everything themselves; this module does their file access. */
+/** Hosts the webviews of the design wizard and the simulator. This module does their file access, and gets the code for a project. */
+
 import { commands, type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
+import type { ProjectFacts } from '../../../design/code/types';
 import { decide } from '../../../design/decide/decide';
 import { readSituation } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
@@ -15,6 +17,7 @@ import { showOutcome } from '../ui/outcome';
 import { copyToClipboard, loadPage } from '../ui/panels';
 import type { Outcome } from '../workspace/knowledge-base';
 import { onlyProject } from '../workspace/projects';
+import { codeFor } from './analysis';
 import { previewGeneratedFiles } from './code';
 import { parseProjectUri, projectOf } from './project';
 import { saveDecision } from './save';
@@ -77,8 +80,16 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
     const list = folder ? await trials.list(folder) : [];
     if (!page.isClosed) post({ type: 'trials', trials: list });
   };
+  let reading: Promise<ProjectFacts> | undefined;
+  const showCode = async (id: string, answers: unknown) => {
+    const code = await codeFor(readSituation(answers).situation, await (reading ?? projectOf(root)));
+    if (!page.isClosed) post({ type: 'code', id, code });
+  };
   const showProject = async () => {
-    const project = await projectOf(root);
+    const own = projectOf(root);
+    reading = own;
+    const project = await own;
+    if (reading !== own) return void (await reading);
     post({ type: 'project', project: { ...project, files: [...project.files] } });
     await showTrials();
   };
@@ -87,6 +98,7 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
       if (isAcknowledgement(message)) return outbox.acknowledge(message);
       if (!isToExtension(message)) return;
       if (message.type === 'name') return setTabTitle(panel, message.text);
+      if (message.type === 'plan') return showCode(message.id, message.answers);
       if (message.type !== 'ready') return showOutcome(await handlePageMessage(message, context, page, root));
       try {
         if (kind === 'design') await showProject();
@@ -118,7 +130,7 @@ function setTabTitle(panel: WebviewPanel, decision: string): void {
 
 /** Handles a message from the webview. Returns the outcome to show the user, if any. */
 async function handlePageMessage(
-  message: Exclude<ToExtension, { type: 'ready' | 'name' }>,
+  message: Exclude<ToExtension, { type: 'ready' | 'name' | 'plan' }>,
   context: ExtensionContext,
   page: Page,
   root: Uri | undefined,

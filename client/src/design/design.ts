@@ -8,9 +8,9 @@ import { isMapping } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import type { SavedChoice } from '../../../design/show/choice';
 import { reopen } from '../../../design/show/reopen';
-import { titleOf } from '../../../design/show/report';
+import { titleOf, withoutFiles } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
-import { applicationsIn, chooseApplication, projectIn } from '../snippets/snippet-project';
+import { applicationsIn, chooseApplication } from '../snippets/snippet-project';
 import { askBySearch, type PickItem, separator } from '../ui/quick-input';
 import { exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base';
@@ -48,7 +48,7 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
   const root = project && (await applicationFor(project));
   if (!saved) return openDesignPage(context, situation, root);
   const { choice, folder } = saved;
-  const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
+  const { decision, notice, verbatim } = reopen(situation, choice, withoutFiles(await projectOf(root)));
   const file = await knowledgeBaseOf(folder);
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
   if (verbatim === undefined)
@@ -61,7 +61,7 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
 
 /** The root of an umbrella can hold no code, so this asks for one of its applications. Without one, it returns `root`. */
 async function applicationFor(root: Uri): Promise<Uri> {
-  const chosen = await chooseApplication(await applicationsIn(root, await projectIn(root)));
+  const chosen = await chooseApplication(await applicationsIn(root, await projectOf(root, 'settings')));
   return chosen ? Uri.joinPath(root, chosen.folder) : root;
 }
 

@@ -1,31 +1,33 @@
 /** Locates and reads the workspace's Mix project for the design wizard. */
 
-import { Uri, workspace } from 'vscode';
-import { decodeLossy } from '../../../core/text/encoding';
-import { projectFacts } from '../../../design/code/project';
-import type { ProjectFacts } from '../../../design/code/types';
+import { Range, Uri, workspace } from 'vscode';
+import type { PlanConflict, ProjectFacts } from '../../../design/code/types';
+import type { ProjectQuery } from '../../../design/show/planner';
+import type { ProposedConflict } from '../preview/conflicts';
 import { exists } from '../workspace/folders';
-import { onlyProject } from '../workspace/projects';
-import { releaseSetupIn } from './analysis';
+import { mixFileIn, onlyProject } from '../workspace/projects';
+import { plan } from './analysis';
 
 /** Reads the facts of the Mix project at `root`, by default the workspace's only one. The facts are empty if there is none. */
-export async function projectOf(root?: Uri): Promise<ProjectFacts> {
+export async function projectOf(root?: Uri, scope: ProjectQuery['scope'] = 'whole'): Promise<ProjectFacts> {
   const found = root ?? (await onlyProject());
-  return projectFacts({
-    now: Date.now(),
-    setup: async () => found && releaseSetupIn(found),
-    read: async (path) => found && textOf(Uri.joinPath(found, path)),
-    // Read the file directly: opening it as a document would send it to every language server.
-    peek: async (path) => found && workspace.fs.readFile(Uri.joinPath(found, path)).then(decodeLossy, () => undefined),
-    list: async (path) =>
-      found
-        ? workspace.fs.readDirectory(Uri.joinPath(found, path)).then(
-            (entries) => entries.map(([name]) => name),
-            () => [],
-          )
-        : [],
-  });
+  const unsaved = new Map(
+    workspace.textDocuments.flatMap((one) => (one.isDirty && !one.isUntitled ? [[`${one.uri}`, one.getText()]] : [])),
+  );
+  const facts = found && (await plan('project', { uri: `${found}`, scope, unsaved }));
+  return (
+    facts ?? { dependencies: [], files: new Map(), now: Date.now(), ...(found && (await exists(mixFileIn(found))) && { isUnread: true }) }
+  );
 }
+
+/** Reads a file as the plan saw it, so that the preview refuses one that has changed since. */
+export const plannedTextsIn =
+  (folder: Uri, { files }: Pick<ProjectFacts, 'files'>) =>
+  async (path: string): Promise<string | undefined> =>
+    files.get(path) || textOf(Uri.joinPath(folder, path));
+
+export const conflictsIn = (folder: Uri, conflicts: readonly PlanConflict[] = []): readonly ProposedConflict[] =>
+  conflicts.map(({ path, line, message }) => ({ message, uri: Uri.joinPath(folder, path), range: new Range(line, 0, line, 0) }));
 
 /**
  * Parses a project folder's URI from a command argument or a restored page. Returns undefined if it is outside the workspace, because files

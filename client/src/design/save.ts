@@ -3,13 +3,13 @@ import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder
 import { changesFor } from '../../../design/code/changes';
 import type { Decision, Situation } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
-import { reportOf, titleOf } from '../../../design/show/report';
+import { reportOf, titleOf, withoutFiles } from '../../../design/show/report';
 import { planSaveOne } from '../../../design/show/saved';
 import { isSameText } from '../preview/changes';
 import { askOne } from '../ui/quick-input';
 import { chooseFolder, exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../workspace/knowledge-base';
-import { judgedIn } from './analysis';
+import { codeFor, judgedIn, plan } from './analysis';
 import { stateBeforeCodeKey } from './code';
 import { projectOf, textOf } from './project';
 
@@ -27,7 +27,7 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
     (await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.'));
   if (!folder) return undefined;
   const project = await projectOf(root ?? folder.uri);
-  const current = reportOf(decision, project);
+  const current = reportOf(decision, project, await codeFor(decision.situation, project));
   const currentState = memory.get(stateBeforeCodeKey(project, current.code), current.evaluation.currentState);
   const home = root ?? folder.uri;
   const { created, edited } = await changesFor(current.code, (path) => textOf(Uri.joinPath(home, path)));
@@ -41,7 +41,8 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
     { label: name(file), detail: 'A separate decision record (MADR).', value: file },
   ]);
   if (chosen !== base) return chosen && writeRecord(file, record.text);
-  const { section, replaced, changed } = planSaveOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
+  const text = (await knowledgeBaseText(folder).catch(() => undefined)) ?? '';
+  const { section, replaced, changed } = (await plan('save', report, text, project)) ?? planSaveOne(report, text, withoutFiles(project));
   const differences = [
     ...(replaced.length > 0 ? [`Saved: ${replaced.join(' ')}`, `New: ${report.selected.sentence}`] : []),
     ...(changed.length > 0 ? [['These answers change:', ...changed].join('\n')] : []),

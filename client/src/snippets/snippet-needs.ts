@@ -25,18 +25,18 @@ import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
 import { unreadProjectText } from '../../../design/code/code';
 import { outlookNotes } from '../../../design/code/outlook';
-import { type SnippetOffer, snippetOffers, snippetsInDocument } from '../../../design/code/snippet-needs';
+import { pathSeenFrom, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
 import { localClusterButton } from '../cluster/offer';
 import { outlookIn } from '../design/analysis';
 import { showNextSteps } from '../design/documents';
-import { textOf } from '../design/project';
+import { conflictsIn, plannedTextsIn, projectOf } from '../design/project';
 import { showPreview } from '../preview/preview';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
-import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
+import { applicationsIn, chooseApplication, mixFolderOf, offersIn, type PlannedOffer } from './snippet-project';
 
 const snippetNeedsCommand = 'netsplit.addSnippetNeeds';
 const refreshDelayMs = 300;
@@ -44,7 +44,7 @@ const refreshDelayMs = 300;
 /** No snippet is shorter, so most edits need no search. */
 const minSnippetLength = 40;
 
-interface Offer extends SnippetOffer {
+interface Offer extends PlannedOffer {
   /** The snippet's file, which may be among the new ones. */
   readonly uri: Uri;
   readonly root: Uri;
@@ -56,7 +56,6 @@ const unread = new WeakSet<TextDocument>();
 export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): Disposable {
   /** The documents with a new snippet that may still lack something. */
   const inserted = new WeakSet<TextDocument>();
-  const migrations = new Map<string, string | undefined>();
   const lensesChanged = new EventEmitter<void>();
   let shown: Offer | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -69,17 +68,12 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return [];
     const root = await mixFolderOf(document);
     if (!root) return [];
-    const project = await projectIn(root, migrations);
-    const applications = await applicationsIn(root, project, migrations);
-    if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread)) return undefined;
-    return snippetOffers(
-      snippets,
-      { path: isUntitled ? undefined : pathWithin(root, uri), text: document.getText() },
-      project,
-      applications,
-    )
-      .filter(({ files }) => wantsSteps || files.length > 0)
-      .map((offer) => ({ ...offer, uri, root }));
+    const project = await projectOf(root, 'migrations');
+    const applications = await applicationsIn(root, project, 'migrations');
+    const [path, text] = [isUntitled ? undefined : pathWithin(root, uri), document.getText()];
+    return (await offersIn(snippets, { path, text }, project, applications))
+      ?.filter(({ files }) => wantsSteps || files.length > 0)
+      .map((offer) => ({ ...offer, uri, root, read: new Map(offer.read).set(pathSeenFrom(offer.folder, path ?? ''), text) }));
   }
 
   function refresh(): void {
@@ -131,12 +125,10 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     lensesChanged,
     new Disposable(() => clearTimeout(timer)),
     workspace.onDidChangeTextDocument(noticeInsertion),
-    workspace.onDidSaveTextDocument(({ uri }) => migrations.delete(`${uri}`)),
     window.onDidChangeActiveTextEditor(refresh),
     languages.registerCodeActionsProvider('elixir', { provideCodeActions }, { providedCodeActionKinds: [CodeActionKind.QuickFix] }),
     languages.registerCodeLensProvider('elixir', { provideCodeLenses, onDidChangeCodeLenses: lensesChanged.event }),
     commands.registerCommand(snippetNeedsCommand, async (uri?: unknown) => {
-      migrations.clear();
       const document = uri instanceof Uri ? await workspace.openTextDocument(uri) : window.activeTextEditor?.document;
       const offers = document ? await offersFor(document, true) : [];
       if (!offers) return showOutcome({ done: false, text: unreadProjectText });
@@ -160,7 +152,7 @@ function commandFor({ uri, matches, files }: Offer): Command {
 /** Opens the preview of the user's `action`. Returns an outcome only if there is none to open. */
 export async function previewOffer(offer: Offer, action: string, title = action.replace('…', '')): Promise<Outcome | undefined> {
   const folder = Uri.joinPath(offer.root, offer.folder);
-  const changes = await changesFor(offer, (path) => textOf(Uri.joinPath(folder, path)));
+  const changes = await changesFor(offer, plannedTextsIn(folder, { files: offer.read ?? new Map() }));
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const outlook = edits.length > 0 ? outlookNotes(await outlookIn(folder, edits), true) : [];
   const steps = [...offer.notes, ...outlook, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
@@ -172,6 +164,7 @@ export async function previewOffer(offer: Offer, action: string, title = action.
   await showPreview({
     title,
     caveats: steps,
+    conflicts: conflictsIn(folder, offer.conflicts),
     files: files.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
     saves: true,
     again: `“${action}”`,

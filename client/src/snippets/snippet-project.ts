@@ -1,41 +1,49 @@
 /** Finds and reads the Mix project of a document, quickly enough to do so while the user types. */
 import { RelativePattern, type TextDocument, Uri, window, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
-import { unread } from '../../../design/code/deployment/existing';
-import { projectFacts } from '../../../design/code/project';
-import type { Application } from '../../../design/code/snippet-needs';
-import { likelySources } from '../../../design/code/snippets';
+import { type Application, type SnippetDocument, type SnippetOffer, snippetsInDocument } from '../../../design/code/snippet-needs';
+import { isConfiguration, likelySources, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
-import { releaseSetupIn } from '../design/analysis';
+import type { ProjectQuery } from '../../../design/show/planner';
+import { plan } from '../design/analysis';
+import { projectOf } from '../design/project';
 import { readRegularFile } from '../workspace/files';
 import { mixFolderAbove, pathWithin } from '../workspace/folders';
 import { onlyProject } from '../workspace/projects';
-
-/** A cache for the texts of the migrations. They are read only with one. */
-type Migrations = Map<string, string | undefined>;
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? onlyProject() : mixFolderAbove(uri)).catch(() => undefined);
 }
 
-export function readTextOrUndefined(file: Uri): Promise<string | undefined> {
+function readTextOrUndefined(file: Uri): Promise<string | undefined> {
   return readRegularFile(file).then(decodeLossy, () => undefined);
 }
 
-/** Reads the project with its unsaved changes, but not all of `lib`. The server supplies its dependencies and supervisors. */
-export function projectIn(root: Uri, migrations?: Migrations): Promise<ProjectFacts> {
-  const unsaved = new Map(workspace.textDocuments.filter(({ isDirty }) => isDirty).map((document) => [`${document.uri}`, document]));
-  return projectFacts({
-    now: Date.now(),
-    setup: async () => ({ ...unread, application: (await releaseSetupIn(root))?.application }),
-    async read(path) {
-      const file = Uri.joinPath(root, path);
-      const text = unsaved.get(`${file}`)?.getText() ?? migrations?.get(`${file}`) ?? (await readTextOrUndefined(file));
-      if (path.includes('/migrations/')) migrations?.set(`${file}`, text);
-      return text;
-    },
-    list: async (path) => (migrations && path.endsWith('/migrations') ? namesIn(Uri.joinPath(root, path)) : []),
+/** Asks the server what the snippets of a document need. Undefined if it has not read the project. */
+export async function offersIn(
+  snippets: readonly Snippet[],
+  document: SnippetDocument,
+  project: ProjectFacts,
+  applications: readonly Application[],
+): Promise<readonly PlannedOffer[] | undefined> {
+  if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread)) return undefined;
+  const offers = await plan(
+    'offers',
+    snippetsInDocument(snippets, document),
+    snippets.filter(isConfiguration),
+    document,
+    project,
+    applications,
+  );
+  return offers?.map((offer) => {
+    const { files } = applications.find(({ folder }) => folder === offer.folder)?.project ?? project;
+    return { ...offer, read: files };
   });
+}
+
+export interface PlannedOffer extends SnippetOffer {
+  /** The texts that the edits are based on. */
+  readonly read?: ReadonlyMap<string, string>;
 }
 
 async function namesIn(folder: Uri): Promise<readonly string[]> {
@@ -43,9 +51,13 @@ async function namesIn(folder: Uri): Promise<readonly string[]> {
 }
 
 /** Reads the applications of an umbrella. Any other project has none. */
-export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, migrations?: Migrations): Promise<Application[]> {
+export async function applicationsIn(
+  root: Uri,
+  { appsPath }: ProjectFacts,
+  scope: ProjectQuery['scope'] = 'settings',
+): Promise<Application[]> {
   const folders = appsPath === undefined ? [] : (await namesIn(Uri.joinPath(root, appsPath))).map((name) => `${appsPath}/${name}`);
-  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), migrations) });
+  const read = async (folder: string) => ({ folder, project: await projectOf(Uri.joinPath(root, folder), scope) });
   return (await Promise.all(folders.sort().map(read))).filter(({ project }) => project.app !== undefined);
 }
 

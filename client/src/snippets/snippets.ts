@@ -1,4 +1,5 @@
 /** Provides snippet completions, filled in with names from the file's Mix project. */
+
 import {
   type CompletionItem,
   CompletionItemKind,
@@ -13,17 +14,27 @@ import {
   type TextDocument,
   type Uri,
 } from 'vscode';
+import { getOrCreate } from '../../../core/text/collections';
 import { completionAt, readsBuildEnvironment } from '../../../design/code/snippet-completion';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
-import { bodyFor, isTopology, refersToModule, type Snippet } from '../../../design/code/snippets';
+import { bodyFor, isTopology, type KnownNames, refersToModule, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
+import { plan } from '../design/analysis';
+import { projectOf } from '../design/project';
 import { pathWithin } from '../workspace/folders';
 import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
-import { mixFolderOf, projectIn, sourcesIn, withApplications } from './snippet-project';
+import { mixFolderOf, sourcesIn, withApplications } from './snippet-project';
 import { previewInProject, trySnippet } from './try-snippet';
 
 const previewCommand = 'netsplit.previewSnippet';
+
+interface Surroundings {
+  readonly place: string;
+  readonly project: Promise<ProjectFacts> | undefined;
+  /** By whether the project's other modules were searched. */
+  readonly known: Map<boolean, Promise<KnownNames | undefined>>;
+}
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
   let parsed: readonly Snippet[] | undefined;
@@ -32,7 +43,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     return parsed;
   }
   /** Caches the project while one prefix is being typed, because VS Code requests completions on every keystroke. */
-  let cached: { readonly place: string; readonly project: Promise<ProjectFacts> | undefined; sources?: Promise<string[]> } | undefined;
+  let cached: Surroundings | undefined;
 
   async function provideCompletionItems(document: TextDocument, position: Position): Promise<CompletionList | undefined> {
     const [text, offset] = [document.getText(), document.offsetAt(position)];
@@ -44,10 +55,15 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     const { typed, snippets } = completion;
     const root = await mixFolderOf(document);
     const place = `${document.uri}:${offset - typed.length}`;
-    if (cached?.place !== place) cached = { place, project: root && projectIn(root) };
-    if (snippets.some(refersToModule)) cached.sources ??= sourcesIn(root, cached.project);
-    const [project, sources = []] = await Promise.all([cached.project, cached.sources]);
-    const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), sources: [text, ...sources] };
+    if (cached?.place !== place) cached = { place, project: root && projectOf(root, 'settings'), known: new Map() };
+    const { project: reading, known: byReach } = cached;
+    const searches = snippets.some(refersToModule);
+    const known = await getOrCreate(byReach, searches, async () => {
+      const own = text.slice(0, offset - typed.length) + text.slice(offset);
+      return plan('names', [own, ...(searches ? await sourcesIn(root, reading) : [])], await reading);
+    });
+    const project = await reading;
+    const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), known };
 
     const hasHyphen = typed.includes('-');
     const projects = root && project && snippets.some(isTopology) ? await withApplications(root, project) : [];

@@ -1,15 +1,17 @@
 /** *Insert a Snippet*: previews the user's choice with what it needs. Without a project, or with a prefix as argument, it uses an untitled file. */
+
 import { Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
 import { unreadProjectText } from '../../../design/code/code';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../design/code/snippet-starters';
 import { bodyFor, isConfiguration, refersToModule, type Snippet } from '../../../design/code/snippets';
-import { textOf } from '../design/project';
+import { plan } from '../design/analysis';
+import { projectOf, textOf } from '../design/project';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import { chooseProject } from '../workspace/projects';
 import { previewOffer } from './snippet-needs';
-import { applicationsIn, chooseApplication, mixFolderOf, projectIn, sourcesIn, withApplications } from './snippet-project';
+import { applicationsIn, chooseApplication, mixFolderOf, offersIn, sourcesIn, withApplications } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
   if (prefix !== undefined) {
@@ -21,7 +23,7 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
   const isOwn = active && workspace.getWorkspaceFolder(active.uri) && !/(?:^|\/)deps\//.test(workspace.asRelativePath(active.uri));
   const root = (isOwn && (await mixFolderOf(active))) || (await chooseProject());
   if (root === 'cancelled') return;
-  const projects = root ? await withApplications(root, await projectIn(root)) : [];
+  const projects = root ? await withApplications(root, await projectOf(root, 'settings')) : [];
   const items = withDevelopmentFirst(starterSnippets(snippets), projects).map(({ snippet, reason }) => ({
     label: snippet.prefix,
     description: snippet.title,
@@ -45,9 +47,8 @@ async function insertUntitled({ body }: Snippet): Promise<void> {
 
 /** Changes nothing before *Apply*. */
 export async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
-  const migrations = new Map<string, string | undefined>();
-  const project = await projectIn(root, migrations);
-  const applications = await applicationsIn(root, project, migrations);
+  const project = await projectOf(root);
+  const applications = await applicationsIn(root, project, 'whole');
   if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread))
     return showOutcome({ done: false, text: unreadProjectText });
   const fitsRoot = project.appsPath === undefined || isConfiguration(snippet);
@@ -57,13 +58,15 @@ export async function previewInProject(snippet: Snippet, snippets: readonly Snip
   if (!target) return;
   const read = (path: string) => textOf(Uri.joinPath(root, target.folder, path));
   const sources = refersToModule(snippet) ? await sourcesIn(root, project) : [];
-  const place = await placeOfStarter(snippet, snippets, target.project, read, sources);
+  const place = await placeOfStarter(snippet, snippets, target.project, read, await plan('names', ['', ...sources], target.project));
   const file = Uri.joinPath(root, target.folder, place.path);
   if ('line' in place) {
     await window.showTextDocument(file, { selection: new Range(place.line, 0, place.line, 0) });
     return void window.showInformationMessage(`${workspace.asRelativePath(file)} already has ${snippet.prefix}.`);
   }
-  const offer = await chooseApplication(starterOffers(snippets, place, target.project, fitsRoot ? applications : []));
+  const offers = await offersIn(snippets, place, target.project, fitsRoot ? applications : []);
+  if (!offers) return showOutcome({ done: false, text: unreadProjectText });
+  const offer = await chooseApplication(starterOffers(place, offers));
   const placed = offer && { ...offer, uri: file, root: Uri.joinPath(root, target.folder) };
   if (placed) await showOutcome(await previewOffer(placed, 'Insert a Snippet', `Insert ${snippet.prefix}`));
 }

@@ -1,5 +1,7 @@
 /** The generated files of the selected option, how far they were tested, and what is left to do by hand. */
+
 import { html, nothing, type TemplateResult } from 'lit';
+import { conflictText } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import type { CodeFile } from '../../../design/code/types';
 import { section, toneIcon } from '../parts';
@@ -10,7 +12,7 @@ import { tabsView } from './tabs';
 
 export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
   const { code } = page;
-  const { files, none, notes, tested, manual = [], requirements = [] } = code;
+  const { files, none, notes, tested, manual = [], conflicts = [], requirements = [] } = code;
   if (files.length + manual.length === 0) return none === undefined ? nothing : section('Code', html`<p>${prose(none)}</p>`);
   const start = files.some(({ path }) => path.endsWith('/application.ex')) ? undefined : childrenToStartText(code);
   const tabs = [
@@ -25,6 +27,7 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
     <h2>Files</h2>
     ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
+    ${conflicts.map((conflict) => html`<p class="callout caution">${prose(`Conflict at ${conflictText(conflict)}`)}</p>`)}
     ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes.map(({ text }) => text)]) : nothing}
     ${
       requirements.length > 0

@@ -35,6 +35,7 @@ function optionsTab(page: DecidedPage): TemplateResult {
 }
 
 function codeTab(page: DecidedPage): TemplateResult {
+  if (page.isPlanning) return html`<p class="note" role="status">Fitting the code to your project…</p>`;
   const { configuration, operations } = page.evaluation;
   const listings = (all: readonly Listing[]) =>
     all.map(({ path, text }) => html`<p class="file-head"><code>${path}</code></p>${colouredListing(path, text)}`);

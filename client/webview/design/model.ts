@@ -72,6 +72,8 @@ export interface AnswerParts {
 /** The page once there is a recommendation. */
 export interface DecidedPage extends Page, Report {
   readonly recommended: Recommendation;
+  /** Set while `code` is not yet fitted to the project, and so must not be listed. */
+  readonly isPlanning: boolean;
   /** Set once the selected option's files, with a drill file among them, have been created. */
   readonly trial: Trial | undefined;
 }

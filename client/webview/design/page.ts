@@ -3,6 +3,7 @@
 import type { VscodeButton } from '@vscode-elements/elements/dist/vscode-button/vscode-button.js';
 import type { VscodeTextfield } from '@vscode-elements/elements/dist/vscode-textfield/vscode-textfield.js';
 import { html, render, type TemplateResult } from 'lit';
+import type { ProjectFacts } from '../../../design/code/types';
 import { readAnswers } from '../../../design/decide/answers';
 import { isOtherKind, withKind } from '../../../design/decide/change-of-kind';
 import { decide, isUndecided, nextQuestionToAsk, selectedOptionOf, useCaseOf } from '../../../design/decide/decide';
@@ -12,13 +13,14 @@ import { readSituation } from '../../../design/decide/situation';
 import type { Question, Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
 import { connectToExtension } from '../host';
-import { isRecord, type SerializedProjectFacts } from '../messages';
+import { isRecord } from '../messages';
 import { prose } from '../prose';
 import { answerView } from './answer';
 import { answersView, assumptionsView } from './answers';
 import { capSwitch } from './cap-switch';
 import type { Page, ViewState } from './model';
 import { nothingFitsView } from './nothing-fits';
+import { PlannedCode } from './planned-code';
 import { openQuestionView } from './questions';
 import { startView } from './start';
 import { type Trial, trialSubjectOf } from './trial-state';
@@ -26,10 +28,11 @@ import { type Trial, trialSubjectOf } from './trial-state';
 export function startDesignPage(root: HTMLElement): void {
   const line = connectToExtension((message) => {
     if (message.type === 'project') {
-      project = message.project;
+      project = { ...message.project, files: new Map(message.project.files) };
       fromProject = situationFromProject(project);
       update(situation, { isAtCreate: view.isAtCreate });
     }
+    if (message.type === 'code' && planned.receive(message.id, message.code)) show();
     if (message.type === 'trials') {
       trials = message.trials;
       show();
@@ -40,6 +43,7 @@ export function startDesignPage(root: HTMLElement): void {
       update(readSituation(message.answers).situation, { notice: message.notice, saved: message.saved, origin: message.origin });
     }
   });
+  const planned = new PlannedCode(line.say);
   const state = line.loadState();
   const kept = isRecord(state) ? state : {};
   // A new page gets its answers once the extension has read the project.
@@ -57,7 +61,7 @@ export function startDesignPage(root: HTMLElement): void {
     origin: textOrNothing(kept.origin),
     carried: Array.isArray(kept.carried) ? kept.carried.map(String) : undefined,
   };
-  let project: SerializedProjectFacts = { dependencies: [], files: [] };
+  let project: ProjectFacts = { dependencies: [], files: new Map() };
   // Restore the answers derived from the project, so that a page returning from the background shows the same decision until the project is
   // reread.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
@@ -136,7 +140,7 @@ export function startDesignPage(root: HTMLElement): void {
     };
     render(
       html`<main class="page">
-        <div class="design">${answersView(page)} ${openQuestionView(page)} ${mainView(page, project, trials, isLoading)}</div>
+        <div class="design">${answersView(page)} ${openQuestionView(page)} ${mainView(page, project, planned, trials, isLoading)}</div>
       </main>`,
       root,
     );
@@ -194,15 +198,16 @@ export function startDesignPage(root: HTMLElement): void {
   for (const answers of otherClasses) line.say({ type: 'open', answers });
 }
 
-function mainView(page: Page, project: SerializedProjectFacts, trials: readonly Trial[], isLoading: boolean): TemplateResult {
+function mainView(page: Page, project: ProjectFacts, planned: PlannedCode, trials: readonly Trial[], isLoading: boolean): TemplateResult {
   const { decision } = page;
   const { recommended } = decision;
   if (!recommended) return startView(page, isLoading);
   const view = isUndecided(decision) ? nothingFitsView : answerView;
-  const report = reportOf(decision, { ...project, files: new Map(project.files) });
+  const { code, isPlanning } = planned.for(decision, project);
+  const report = reportOf(decision, project, code);
   const subject = trialSubjectOf(decision, report);
   const trial = subject && trials.find(({ path, design }) => path === subject.path && design === subject.design);
-  const { verdict, picture, besidePicture, limit, actions, body } = view({ ...page, recommended, trial, ...report });
+  const { verdict, picture, besidePicture, limit, actions, body } = view({ ...page, recommended, trial, isPlanning, ...report });
   // Both views share this template, so that the switch keeps its element and the focus.
   return html`<header class="verdict" aria-live="polite">
       ${verdict} ${report.inferences.map((text) => html`<p class="callout caution">${prose(text)}</p>`)}

@@ -5,12 +5,12 @@
 
 import { applyEdits, type Range, type TextEdit } from '../../text/positions';
 import { loadParser } from '../parser';
+import { defaultWidth } from '../tokens';
 import { nextBlockStep } from './blocks';
 import { nextBreak } from './long-lines';
 import { type LayoutContext, lineEnd, lineStart } from './page';
 
-/** The `line_length` of `mix format` unless a project sets one. */
-export const defaultWidth = 98;
+export { defaultWidth };
 
 export interface LayoutDraft {
   readonly text: string;

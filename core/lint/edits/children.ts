@@ -1,38 +1,21 @@
 /** Edits that add a child to the supervision tree of an application. */
 
-import { definitionOf } from '../../analysis/values/data-flow';
-import { callsTo, type FileFacts, findFunction } from '../../elixir/facts';
-import type { Expr, List } from '../../elixir/ir';
+import { type FileFacts, findFunction } from '../../elixir/facts';
+import { type ChildList, childListIn, prependChildren } from '../../project/additions/child-list';
 import type { ProjectFacts } from '../../project/project';
-import { indentationAt, type Place, type Range } from '../../text/positions';
-import type { SuggestedEdit } from '../rule';
-import { insertAt } from './basic';
-import { editIn } from './lists';
+import type { Conflict, SuggestedEdit } from '../rule';
 
-interface ChildList extends Place {
-  /** The application's module. */
-  readonly module: string;
-  readonly first: Range | undefined;
-}
+const applicationsIn = ({ path, modules }: FileFacts): readonly { readonly path: string; readonly module: string }[] =>
+  modules.flatMap((one) => (one.behaviours.includes('Application') && findFunction(one, 'start', 2) ? { path, module: one.name } : []));
 
-/** Finds the literal list of children in each application's `start/2`. For `[…] ++ more`, that is the first list. */
-function childListsIn(file: FileFacts): readonly ChildList[] {
-  return file.modules.flatMap((module) => {
-    const [start] = module.behaviours.includes('Application') ? (findFunction(module, 'start', 2)?.clauses ?? []) : [];
-    const children = start && callsTo(file, ['Supervisor.start_link'], start)[0]?.args[0];
-    const list = children && leadingList(file, children, 6);
-    return list ? [{ module: module.name, path: file.path, range: list.range, first: list.items[0]?.range }] : [];
+function childrenOf(project: ProjectFacts, app: string | undefined): (ChildList & { readonly module: string }) | undefined {
+  const root = project.apps.find(({ name }) => name === app)?.root ?? '';
+  const [list, other] = project.code.gather([/Application\b(?!\.)/, 'Supervisor'], applicationsIn).flatMap(({ path, module }) => {
+    const file = path.startsWith(root === '' ? 'lib/' : `${root}/lib/`) ? project.sources.at(path)?.facts() : undefined;
+    const found = file && childListIn(file);
+    return found ? { ...found, module } : [];
   });
-}
-
-function leadingList(file: FileFacts, e: Expr, steps: number): List | undefined {
-  const value = definitionOf(file, e);
-  if (value.kind === 'list') return value;
-  if (steps === 0) return undefined;
-  if (value.kind === 'binary' && value.operator === '++')
-    return leadingList(file, value.left, steps - 1) ?? leadingList(file, value.right, steps - 1);
-  const [first] = value.kind === 'call' && /^(?:reject|filter|flatten|concat)$/.test(value.name) ? value.args : [];
-  return first && leadingList(file, first, steps - 1);
+  return other ? undefined : list;
 }
 
 /** Prepends children to an application's supervisor. `children` receives the namespace, such as `Shop` for `Shop.Application`. */
@@ -41,16 +24,12 @@ export function addChildren(
   app: string | undefined,
   children: (namespace: string) => readonly string[],
 ): SuggestedEdit | undefined {
-  const root = project.apps.find(({ name }) => name === app)?.root ?? '';
-  const lists = project.code.gather([/Application\b(?!\.)/, 'Supervisor'], childListsIn);
-  const [list, ...others] = lists.filter(({ path }) => path.startsWith(root === '' ? 'lib/' : `${root}/lib/`));
-  if (!list || others.length > 0) return undefined;
-  const added = children(list.module.replace(/\.Application$/, ''));
-  return editIn(project, list.path, (text) => {
-    const inside = list.range.start + 1;
-    const { first } = list;
-    if (!first) return insertAt(inside, added.join(', '));
-    const line = text.slice(inside, first.start).includes('\n') && `\n${indentationAt(text, first.start)}`;
-    return insertAt(inside, added.map((child) => (line ? `${line}${child},` : `${child}, `)).join(''));
-  });
+  const list = childrenOf(project, app);
+  return list && { ...prependChildren(list, children(list.module.replace(/\.Application$/, ''))), path: list.file.path };
+}
+
+/** The conflict of `addChildren`, if its place is only likely. */
+export function childConflictsOf(project: ProjectFacts, app: string | undefined): readonly Conflict[] {
+  const list = childrenOf(project, app);
+  return list?.doubt ? [{ ...list.doubt, path: list.file.path }] : [];
 }

@@ -1,9 +1,8 @@
 import { type FileFacts, firstFound } from '../../elixir/facts';
-import { bothOrders, type Expr, isAtom, statementsOf } from '../../elixir/ir';
+import { insertSettings, productionEndIn, settingsEndIn } from '../../project/additions/settings';
 import { appAt, type ProjectFacts } from '../../project/project';
 import type { SuggestedEdit } from '../rule';
 import { tabStop } from '../suggestion';
-import { insertAt } from './basic';
 
 const runtimeConfigPath = 'config/runtime.exs';
 
@@ -43,30 +42,12 @@ export function allowsStaticClusterSize(project: ProjectFacts | undefined): bool
   return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
 }
 
-const isProductionTest = (e: Expr): boolean =>
-  e.kind === 'binary' &&
-  e.operator === '==' &&
-  bothOrders(e).some(([a, b]) => a.kind === 'call' && a.name === 'config_env' && isAtom(b, 'prod'));
-
-/**
- * Returns where to insert a production setting: at the end of an `if config_env() == :prod` that has no `else`, or otherwise of the file.
- */
-function productionEndIn({ script, text }: FileFacts) {
-  const statements = statementsOf(script);
-  const branch = statements.find((e) => e.kind === 'if' && !e.unless && isProductionTest(e.condition) && text.endsWith('end', e.range.end));
-  const isInBranch = branch?.kind === 'if' && !branch.alternative;
-  return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
-}
-
 /** Adds a production `config` call to `config/runtime.exs` or `config/releases.exs`. Returns undefined if neither exists. */
-export function addRuntimeSetting({ code }: ProjectFacts, setting: string): SuggestedEdit | undefined {
-  return firstFound([runtimeConfigPath, 'config/releases.exs'], (path) => {
-    const [end] = code.gatherIn(path, productionEndIn);
-    const text = end?.isInBranch
-      ? `  ${setting}`
-      : path.endsWith('runtime.exs')
-        ? `if config_env() == :prod do\n  ${setting}\nend`
-        : setting;
-    return end && { ...insertAt(end.at, `\n\n${text}`), path };
-  });
+export function addRuntimeSetting({ sources }: ProjectFacts, setting: string): SuggestedEdit | undefined {
+  const file = firstFound([runtimeConfigPath, 'config/releases.exs'], (path) => sources.at(path)?.facts());
+  if (!file) return undefined;
+  const { path, text } = file;
+  const end = productionEndIn(file);
+  const alone = path === runtimeConfigPath ? `if config_env() == :prod do\n  ${setting}\nend` : setting;
+  return { ...insertSettings(text, end ?? settingsEndIn(file), end === undefined ? alone : `  ${setting}`), path };
 }

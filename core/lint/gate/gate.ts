@@ -12,6 +12,7 @@ import type { Label } from '../../text/labels';
 import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
 import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../prefilter';
 import type { Conflict, EditClass, Rule } from '../rule';
+import { syntaxFault } from './broken-code';
 import type { Change, EditFault, Refusal } from './change';
 import { changedTypes } from './changed-types';
 import { deadCodeFaults } from './dead-code';
@@ -92,7 +93,7 @@ function findingsInManifest(manifest: Manifest, options: LintOptions): readonly 
 function faultsOfCode(change: Change): readonly EditFault[] {
   // If the file already had a syntax error, its bindings and uses are unreliable.
   if (change.before.broken) return [];
-  if (change.after.broken) return [{ reason: 'leaves a syntax error' }];
+  if (change.after.broken) return [syntaxFault];
   const faults: EditFault[] = [];
   try {
     for (const check of [undefinedNames, deadCodeFaults, changedTypes]) withBudget(ruleBudget, () => void faults.push(...check(change)));

@@ -1,13 +1,19 @@
 /** What a project has decided already about its cluster: discovery, node names, members and disks. */
+import { dependenciesInFileOf } from '../../../core/analysis/values/data-flow';
+import { type FileFacts, onceFor, parentOf } from '../../../core/elixir/facts';
+import { descendants, type Expr, isAtom, isEmptyList, labelOf } from '../../../core/elixir/ir';
 import { packageOf } from '../../../core/libraries/functions';
 import type { Discovery, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
+import { runsInProduction } from '../../../core/project/environment';
+import { applyEdits, contains } from '../../../core/text/positions';
 import type { Platform } from '../../decide/questions';
 import { isSampleList } from '../cluster-size';
-import { configPathsOf } from '../config-file';
+import { configPathsOf, type Setting, settingsIn } from '../config-file';
 import { ignorePathsOf } from '../image-files';
+import { mentionsAtom } from '../mix-file';
 import { withoutGuards } from '../release-guard';
-import { maskLiterals } from '../source';
-import { isStarted } from '../supervision';
+import { hasChild } from '../supervision';
+import { exprsOf, factsIn, readsSetting, valuesOf } from '../syntax';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import { isUnedited, stampedPlatformOf } from './stamp';
 
@@ -47,7 +53,7 @@ export async function deploymentOf(
   for (const path of new Set(manifests)) await keep(path);
   for (const path of new Set(nodes.flatMap((node) => ignorePathsOf(node, root)))) await keep(path);
   const found = new Set(nodes.flatMap(({ container }) => container?.platform ?? []));
-  if (/^[^#\n]*\bFLY_[A-Z]/m.test(start)) found.add('fly');
+  if (/\bFLY_[A-Z]/.test(start.replace(/#.*/g, ''))) found.add('fly');
   // Files for two platforms leave the choice open. Compose is often kept beside another.
   const [only = found.has('compose') ? 'hosts' : undefined, another] = [...found].filter((one) => one !== 'compose');
   return { ...setup, nodes, root, script, platform: stampedPlatformOf(start) ?? (another || only === 'ecs' ? undefined : only) };
@@ -73,32 +79,68 @@ export function nodesOn(platform: Platform | undefined, { files, deployment, app
   });
 }
 
-/** The configuration and supervisors that apply in production, without comments. */
-export function productionCodeOf(project: ProjectFacts): string {
+/** The configuration and the supervisors, as they are in a release that has every application. */
+function productionFilesOf(project: ProjectFacts): readonly FileFacts[] {
   const { files, supervisors = [] } = project;
-  const paths = [...configPathsOf(project).filter((path) => !/\/(?:dev|test)\.exs$/.test(path)), ...supervisors];
-  return paths
-    .map((path) => withoutGuards(files.get(path) ?? ''))
-    .join('\n')
-    .replace(/^[ \t]*#.*|\r/gm, '')
-    .replace(/^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
-}
-
-export const setsTopologies = /\bconfig[ (]:libcluster,\s+:?topologies/;
-
-/** Whether a topology applies only in development, apart from the one in the text `except`. */
-export function hasDevelopmentTopology(project: ProjectFacts, except = ''): boolean {
-  return configPathsOf(project).some((path) => {
-    const code = maskLiterals((project.files.get(path) ?? '').replaceAll('\r\n', '\n').replace(except, ''));
-    const blocks = code.match(/^if config_env\(\) (?:== :dev|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm) ?? [];
-    return (path.endsWith('/dev.exs') ? [code] : blocks).some((block) => setsTopologies.test(block));
+  return [...configPathsOf(project).filter((path) => !/\/(?:dev|test)\.exs$/.test(path)), ...supervisors].flatMap((path) => {
+    const text = files.get(path);
+    return text ? factsIn(withoutGuards(text.replaceAll('\r\n', '\n')), path) : [];
   });
 }
 
+const productionExprsIn = onceFor((file: FileFacts) => exprsOf(file).filter((e) => runsInProduction(file, e)));
+
+const productionExprsOf = (project: ProjectFacts): readonly Expr[] => productionFilesOf(project).flatMap((file) => productionExprsIn(file));
+
+const productionCodeIn = onceFor((file: FileFacts): string => {
+  const isOut = (e: Expr | undefined) => e !== undefined && !runsInProduction(file, e);
+  const branches = file.exprs.filter((e) => isOut(e) && !isOut(parentOf(file, e)));
+  const comments = file.comments.filter((comment) => !branches.some(({ range }) => contains(range, comment.range)));
+  return applyEdits(
+    file.text,
+    [...branches, ...comments].map(({ range }) => ({ range, newText: '' })),
+  );
+});
+
+/** The text of what applies in production, without comments. It is for recognising the wording of generated settings. */
+export const productionCodeOf = (project: ProjectFacts): string =>
+  productionFilesOf(project)
+    .map((file) => productionCodeIn(file))
+    .join('\n');
+
+export const startsInProduction = (project: ProjectFacts, module: string): boolean => hasChild(productionExprsOf(project), module);
+
+const namesTopologies = (e: Expr): boolean => e.kind === 'call' && isAtom(e.args[0], 'libcluster') && isAtom(e.args[1], 'topologies');
+
+/** Whether production reads the usual setting, `config :libcluster, topologies: …`. */
+export const readsTopologies = (project: ProjectFacts): boolean =>
+  productionExprsOf(project).some((e) => readsSetting(e) && namesTopologies(e));
+
+export const topologySettingsIn = (path: string, text: string): readonly Setting[] =>
+  text.includes(':libcluster') ? settingsIn(path, text).filter(({ app, key }) => app === 'libcluster' && key === 'topologies') : [];
+
+/** Every setting of topologies, apart from those in the text `except`. */
+export const topologySettingsOf = (project: ProjectFacts, except = ''): readonly Setting[] =>
+  configPathsOf(project).flatMap((path) =>
+    topologySettingsIn(path, (project.files.get(path) ?? '').replaceAll('\r\n', '\n').replace(except, '')),
+  );
+
+export const setsTopologies = (project: ProjectFacts): boolean => topologySettingsOf(project).some(({ inProduction }) => inProduction);
+
+/** Whether a topology applies only in development, apart from the one in the text `except`. */
+export const hasDevelopmentTopology = (project: ProjectFacts, except = ''): boolean =>
+  topologySettingsOf(project, except).some(({ inProduction, inTest }) => !inProduction && !inTest);
+
 /** Whether the settings connect the nodes in `CLUSTER_NODES`, and use DNS only without that list, as `libcluster-topology` does. */
-export function prefersListedNodes(code: string): boolean {
-  const [, listed = ''] = /^(\w+) = .*"CLUSTER_NODES".*\s+if \1 != \[\] do\r?\n((?: .*\r?\n|\r?\n)*)else\b/m.exec(code)?.slice(1) ?? [];
-  return /\bstrategy: Cluster\.Strategy\.Epmd\b/.test(listed);
+export function prefersListedNodes(project: ProjectFacts): boolean {
+  return productionFilesOf(project).some((file) =>
+    productionExprsIn(file).some((e) => {
+      if (e.kind !== 'if' || !e.consequent || !e.alternative || e.condition.kind !== 'binary' || e.condition.operator !== '!=')
+        return false;
+      const readsList = dependenciesInFileOf(file, e.condition.left).some((part) => labelOf(part) === 'CLUSTER_NODES');
+      return readsList && isEmptyList(e.condition.right) && hasChild(descendants(e.consequent), 'Cluster.Strategy.Epmd');
+    }),
+  );
 }
 
 /** Whether a topology would have no effect. In an umbrella, another application may start it. */
@@ -107,20 +149,19 @@ export function lacksLibcluster(project: ProjectFacts): boolean {
   if (deployment?.root && !umbrellaDependencies) return false;
   if ([...dependencies, ...(umbrellaDependencies ?? [])].some((name) => name.startsWith('libcluster'))) return false;
   // Another package may bring it.
-  return locked?.libcluster === undefined || (!deployment?.root && !isStarted([productionCodeOf(project)], 'Cluster.Supervisor'));
+  return locked?.libcluster === undefined || (!deployment?.root && !startsInProduction(project, 'Cluster.Supervisor'));
 }
 
 /** The discovery that asks most of the names. A topology that doctor cannot read still counts, so that none is added beside it. */
 export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] = []): Discovery | undefined {
-  const code = productionCodeOf(project);
   const running = lacksLibcluster(project) && known.find(({ library }) => library !== 'libcluster');
   if (running) return running;
   const [topology] = ['pod', 'address', 'unknown', 'list', 'any'].flatMap((form) =>
     known.filter(({ library, dials }) => library === 'libcluster' && dials === form),
   );
-  const hasOwnTopologies = isStarted([code], 'Cluster.Supervisor') && !/:libcluster,\s+:topologies/.test(code);
-  if (topology || hasOwnTopologies || setsTopologies.test(code)) return topology ?? { library: 'libcluster', dials: 'unknown' };
-  if (known[0] || isStarted([code], 'DNSCluster')) return known[0] ?? { library: 'dns_cluster', dials: 'address' };
+  const hasOwnTopologies = startsInProduction(project, 'Cluster.Supervisor') && !readsTopologies(project);
+  if (topology || hasOwnTopologies || setsTopologies(project)) return topology ?? { library: 'libcluster', dials: 'unknown' };
+  if (known[0] || startsInProduction(project, 'DNSCluster')) return known[0] ?? { library: 'dns_cluster', dials: 'address' };
   const hasOther = project.dependencies.some((name) => packageOf(name)?.discovery && !/^(?:libcluster|dns_cluster)/.test(name));
   return hasOther ? { library: 'other', dials: 'unknown' } : undefined;
 }
@@ -140,16 +181,19 @@ export function suppliesVariable({ deployment }: ProjectFacts, variable: string)
 }
 
 /** The first literal list of a store's members or a topology's hosts, other than the templates' sample. One node is no cluster. */
-export function listedNodesIn(code: string, isSample: (nodes: readonly string[]) => boolean): readonly string[] | undefined {
-  return [...code.matchAll(/\b(?:hosts|members|(?:cluster_|mnesia_)?nodes):\s*\[(?:\s*:"?[\w-]+@[\w.:-]+"?,?)+\s*\]/g)]
-    .map(([list]) => list.match(/[\w-]+@[\w.:-]+/g) ?? [])
+export function listedNodesOf(project: ProjectFacts, isSample: (nodes: readonly string[]) => boolean): readonly string[] | undefined {
+  const exprs = productionExprsOf(project);
+  const isNode = (e: Expr) => e.kind === 'atom' && /^[\w-]+@[\w.:-]+$/.test(e.value);
+  return exprs
+    .flatMap((e) => ['hosts', 'members', 'nodes', 'cluster_nodes', 'mnesia_nodes'].flatMap((key) => valuesOf([e], key)))
+    .map((list) => (list.kind === 'list' && !list.tail && list.items.every(isNode) ? list.items.map(labelOf) : []))
     .find((nodes) => nodes.length > 1 && !isSample(nodes));
 }
 
 export const isLocal = (nodes: readonly string[]): boolean => nodes.some((node) => /@(?:127\.|localhost$)/.test(node));
 
-export const productionNodesIn = (code: string): readonly string[] | undefined =>
-  listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
+export const productionNodesOf = (project: ProjectFacts): readonly string[] | undefined =>
+  listedNodesOf(project, (nodes) => isSampleList(nodes) || isLocal(nodes));
 
 /** The environment variables that hold the directories of `:ra`, Khepri and Mnesia. */
 export function diskVariablesIn(code: string): readonly string[] {
@@ -157,5 +201,6 @@ export function diskVariablesIn(code: string): readonly string[] {
 }
 
 export function hasNamedStore({ dependencies, files }: ProjectFacts): boolean {
-  return dependencies.includes('ra') || dependencies.includes('khepri') || /^[^#\n]*:mnesia\b/m.test(files.get('mix.exs') ?? '');
+  const mix = files.get('mix.exs');
+  return dependencies.includes('ra') || dependencies.includes('khepri') || (mix !== undefined && mentionsAtom(mix, 'mnesia'));
 }

@@ -10,7 +10,7 @@ export function hosts({ deployed, isStable, kept, listed }: Cluster): Layout {
   // The replicas of one service have no names of their own.
   if (container && (kept?.dials === 'address' || (services.length === 1 && !isStable && !listed))) return { host: firstAddress };
   const strategy = listStrategy(listed);
-  const host = listed?.[0]?.replace(/.*@/, '') ?? (container && (container.hostname ?? ''));
+  const host = listed?.[0]?.replace(/^.*@/, '') ?? (container && (container.hostname ?? ''));
   if (kept?.dials === 'address' || /^[\d.]+$/.test(host ?? '')) return { host: serverAddress, strategy };
   return host === undefined || host.includes('.')
     ? { host: '$(hostname -f)', strategy }

@@ -1,8 +1,8 @@
 /** Kubernetes: a headless Service, with a Deployment whose nodes are named by address, or a StatefulSet whose nodes keep their names. */
 
 import { backtickedName } from '../../../core/text/markdown';
-import { indented } from '../source';
 import { probeFor } from '../startup-probe/probe';
+import { indented } from '../text';
 import type { CodeFile } from '../types';
 import {
   block,
@@ -86,7 +86,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   // A topology that asks the API, or whose nodes announce themselves, needs none.
   const needsService = isStateful || !kept || kept.service || (kept.variable && !isSet(cluster, kept.variable));
   const labels = isUsers ? workload?.name && workload.labels : { app: name };
-  const folder = workload?.path.replace(/[^/]*$/, '') ?? `${root}k8s/`;
+  const folder = workload?.path.slice(0, workload.path.lastIndexOf('/') + 1) ?? `${root}k8s/`;
   const [manifests, notes]: [CodeFile[], string[]] = [[], []];
   const lacksService = needsService && !services.includes(service);
   if (lacksService && !labels && !workload?.headless)

@@ -1,7 +1,7 @@
 /** What each platform is asked for, what it returns, and the lines that both its files and the requirements' examples have. */
 
 import type { Discovery, NodeName, ReleaseNode } from '../../../core/libraries/release-setup';
-import { indented } from '../source';
+import { indented } from '../text';
 import type { CodeFile, DeploymentFacts } from '../types';
 import type { Strategy } from './topology';
 

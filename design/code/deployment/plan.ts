@@ -15,11 +15,11 @@ import {
   hasNamedStore,
   isLocal,
   lacksLibcluster,
-  listedNodesIn,
+  listedNodesOf,
   nodesOn,
   prefersListedNodes,
   productionCodeOf,
-  productionNodesIn,
+  productionNodesOf,
   setsTopologies,
   unread,
 } from './existing';
@@ -73,19 +73,16 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const { name, discovery, container, variables } = deployed[0] ?? {};
   // A store needs `CLUSTER_NODES`, so the topology for a cluster without that list never applies.
   const found: Discovery | undefined =
-    isStable && prefersListedNodes(code) ? { library: 'libcluster', dials: 'list' } : discoveryOf(project, discovery);
+    isStable && prefersListedNodes(project) ? { library: 'libcluster', dials: 'list' } : discoveryOf(project, discovery);
   const isRequested = recipe.needs.includes('libcluster');
   const isDead = found?.library === 'libcluster' && lacksLibcluster(project);
   // Phoenix generates `DNSCluster`. A project that also names its nodes has a cluster, and gets no second package for it.
   const lacksDevelopment =
-    found?.library === 'dns_cluster' &&
-    !name &&
-    !setsTopologies.test(code) &&
-    (!hasDevelopmentTopology(project) || lacksLibcluster(project));
+    found?.library === 'dns_cluster' && !name && !setsTopologies(project) && (!hasDevelopmentTopology(project) || lacksLibcluster(project));
   const isSettled = platform ? name !== undefined || isStable : sampleSizeIn(templates) === 0;
   if (found && isSettled && !isDead && !lacksDevelopment && !isRequested && !addsStore) return undefined;
 
-  const listed = productionNodesIn(code);
+  const listed = productionNodesOf(project);
   const listsMembers = hasNamedStore(project) || variables?.some(([variable]) => variable === 'CLUSTER_NODES');
   const base: Cluster = {
     app,
@@ -105,7 +102,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     deployed,
     manifest: project.files.get(container?.path ?? '') ?? '',
   };
-  const written = listed ?? listedNodesIn(code, isLocal);
+  const written = listed ?? listedNodesOf(project, isLocal);
   const runtime = project.files.get(runtimeConfigOf(project))?.replaceAll('\r\n', '\n') ?? '';
   const authors = [...new Set([app, topologyNameIn(runtime) ?? app])];
   const earlier =

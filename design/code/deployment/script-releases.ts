@@ -1,6 +1,6 @@
 /** The releases of an umbrella share one `env.sh.eex`. If some lack the application, each of the others gets a block of its own. */
 import type { ReleaseSetup } from '../../../core/libraries/release-setup';
-import { indented } from '../source';
+import { indented } from '../text';
 import { type Cluster, lines } from './layout';
 
 /** `others` are known to lack the application, and `own` may have it. */

@@ -1,6 +1,6 @@
 /** The lines of a new `rel/env.sh.eex`: only settings that none of the user's files has. */
 import type { Platform } from '../../decide/questions';
-import { indented } from '../source';
+import { indented } from '../text';
 import { type Cluster, ipv6Line, isSet, type Layout, lines } from './layout';
 import { scriptForReleases } from './script-releases';
 import { stampedPlatformOf } from './stamp';

@@ -1,5 +1,9 @@
 /** Writes a plan into the draft of a project. It changes no start script or manifest of the user's. */
+import { parentOf } from '../../../core/elixir/facts';
+import { isAlias, tupleItems } from '../../../core/elixir/ir';
+import { insertSettings } from '../../../core/project/additions/settings';
 import { backtickedName } from '../../../core/text/markdown';
+import { applyEdits } from '../../../core/text/positions';
 import { joinWithAnd } from '../../../core/text/words';
 import type { Platform } from '../../decide/questions';
 import { withNamedMembers } from '../cluster-size';
@@ -9,7 +13,7 @@ import type { Addition, InstallTarget } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import { addProbeModule, probePathOf } from '../startup-probe/probe';
 import type { CodeFile } from '../types';
-import { hasDevelopmentTopology, lacksLibcluster, productionCodeOf, setsTopologies } from './existing';
+import { hasDevelopmentTopology, lacksLibcluster, productionCodeOf, readsTopologies, setsTopologies } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { scriptLines } from './script';
@@ -77,7 +81,10 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     ...nothing,
     ...(mayAdd && !isElsewhere && { needs: ['libcluster'], children: [discoveryChildFor(project)] }),
   };
-  const append = (block: string) => `${draft.read(path)?.trimEnd() || 'import Config'}\n\n${block}`;
+  const append = (block: string) => {
+    const before = draft.read(path)?.trimEnd() || 'import Config';
+    return applyEdits(before, [insertSettings(before, before.length, block)]);
+  };
   if (addsDevelopment) {
     const development = `${withLineBreaks(developmentSettings(cluster.app))}\n`;
     if (!hasDevelopmentTopology(project))
@@ -94,7 +101,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     const problem = `${subject}${unsuitable.path ? ` in ${backtickedName(unsuitable.path)}` : ''} finds nodes that are named after their IP address, but the members need stable names.`;
     if (isTopology || !mayAdd) {
       const start = 'Start `Cluster.Supervisor` with `Application.get_env(:libcluster, :topologies, [])`.';
-      const isRead = /:libcluster,\s+:topologies/.test(productionCodeOf(project));
+      const isRead = readsTopologies(project);
       const when = target?.platform === 'fly' && !cluster.listed ? ' Keep the old one until the deploy that sets `CLUSTER_NODES`.' : '';
       draft.manual.push({
         path,
@@ -111,7 +118,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     );
   }
   if (!mayAdd && !earlier) return nothing;
-  if (!earlier && setsTopologies.test(productionCodeOf(project)))
+  if (!earlier && setsTopologies(project))
     draft.note('deploy', 'Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
   draft.edit(
     path,
@@ -123,10 +130,17 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
 
 /** Removes the child where it is an item of its own that others follow, as Phoenix generates it. */
 function removeDnsCluster({ draft, project }: InstallTarget): boolean {
-  const child = /(?<=[,[]\n)(?: *#.*\n)* *\{DNSCluster,[^{}]*\},\n/;
-  const path = project.supervisors?.find((one) => child.test(draft.read(one) ?? ''));
-  if (path) draft.edit(path, (draft.read(path) ?? '').replace(child, ''), 'Replaces `DNSCluster`.');
-  return path !== undefined;
+  for (const file of (project.supervisors ?? []).flatMap((path) => draft.factsOf(path) ?? [])) {
+    const child = file.exprs.find((e) => isAlias(tupleItems(e)[0], 'DNSCluster'));
+    const list = child && parentOf(file, child);
+    if (!child || list?.kind !== 'list' || list.items.at(-1) === child || !file.text.startsWith(',\n', child.range.end)) continue;
+    // Its comments go with it.
+    const start = file.text.indexOf('\n', list.items[list.items.indexOf(child) - 1]?.range.end ?? list.range.start);
+    if (start > child.range.start) continue;
+    draft.apply(file.path, { range: { start, end: child.range.end + 1 }, newText: '' }, 'Replaces `DNSCluster`.');
+    return true;
+  }
+  return false;
 }
 
 /** Creates the files that the project lacks, and updates the wizard's own unedited ones. */

@@ -1,9 +1,10 @@
 /** The part of a recipe that starts libcluster: its plain supervisor, or a keeper around it for a strategy that crashes in an outage. */
 
-import { applyEdits, indentationAt, type Range } from '../../../core/text/positions';
+import { type FileFacts, parentOf, textOf } from '../../../core/elixir/facts';
+import { type Expr, isAlias, tupleItems, valueOfPair } from '../../../core/elixir/ir';
+import { applyEdits, indentationAt } from '../../../core/text/positions';
 import { namesOf } from '../names';
 import type { Addition, InstallTarget, RecipeFile } from '../recipe';
-import { listAt, maskLiterals, slice } from '../source';
 import type { ProjectFacts } from '../types';
 import keeper from './keeper.ex';
 
@@ -21,18 +22,17 @@ export const keeperChild = `{${keeperModule}, child: ${discoveryChild}}`;
 export const keeperPiece: RecipeFile = ['lib/my_app/cluster_keeper.ex', keeper, 'Restarts discovery when it fails.'];
 
 /** Whether the code has a topology whose strategy was seen to stop the application in an outage. */
-export const needsKeeper = (code: string): boolean => /\bstrategy:\s+(?:Elixir\.)?LibclusterPostgres\.Strategy\b/.test(maskLiterals(code));
+export const needsKeeper = (code: string): boolean => /\bstrategy:\s+(?:Elixir\.)?LibclusterPostgres\.Strategy\b/.test(code);
 
 /** Puts the project's plain `Cluster.Supervisor` under the keeper, with its arguments unchanged. Returns what is still to be added. */
 export function addKeeper({ project, draft, starts, write }: InstallTarget): Pick<Addition, 'pieces' | 'children'> {
   if (!starts(discoveryChild)) return { pieces: [keeperPiece], children: [keeperChild] };
-  const sources = (project.supervisors ?? []).map((path) => ({ path, text: draft.read(path) ?? '' }));
-  const isKept = starts(keeperModule) || sources.some(({ text }) => /\bchild:\s+\{\s*Cluster\.Supervisor,/.test(maskLiterals(text)));
-  if (isKept) return { pieces: [], children: [] };
-  const plain = sources.filter(({ text }) => childSpecsIn(text).length > 0);
-  for (const { path, text } of plain) {
-    const edits = childSpecsIn(text).map((range) => ({ range, newText: underKeeper(text, range, write(keeperModule)) }));
-    draft.edit(path, applyEdits(text, edits), 'Starts libcluster under the keeper.');
+  const plain = (project.supervisors ?? []).flatMap((path) => draft.factsOf(path) ?? []).filter((file) => childSpecsIn(file).length > 0);
+  const isKept = (file: FileFacts) => childSpecsIn(file).some((spec) => valueOfPair(parentOf(file, spec), 'child'));
+  if (starts(keeperModule) || plain.some(isKept)) return { pieces: [], children: [] };
+  for (const file of plain) {
+    const edits = childSpecsIn(file).map((spec) => ({ range: spec.range, newText: underKeeper(file, spec, write(keeperModule)) }));
+    draft.edit(file.path, applyEdits(file.text, edits), 'Starts libcluster under the keeper.');
   }
   if (plain.length === 0)
     draft.note(
@@ -43,15 +43,11 @@ export function addKeeper({ project, draft, starts, write }: InstallTarget): Pic
 }
 
 /** Each `{Cluster.Supervisor, arguments}`. */
-function childSpecsIn(text: string): readonly Range[] {
-  const code = maskLiterals(text);
-  const tuples = [...code.matchAll(/(?<!\.)\{\s*Cluster\.Supervisor,/g)].flatMap(({ index }) => listAt(code, index) ?? []);
-  return tuples.filter(({ items }) => items.length === 2);
-}
+const childSpecsIn = ({ exprs }: FileFacts): readonly Expr[] => exprs.filter((e) => isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor'));
 
-function underKeeper(text: string, range: Range, module: string): string {
-  const child = slice(text, range);
+function underKeeper(file: FileFacts, { range }: Expr, module: string): string {
+  const child = textOf(file, range);
   if (!child.includes('\n')) return `{${module}, child: ${child}}`;
-  const newline = `\n${indentationAt(text, range.start)}`;
+  const newline = `\n${indentationAt(file.text, range.start)}`;
   return `{${module},${newline} child:${newline}   ${child.replace(/\n(?!\n)/g, '\n   ')}}`;
 }

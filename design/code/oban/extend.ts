@@ -1,12 +1,14 @@
 /** Gives an existing Oban what a job needs: its queue, Lifeline and its cron entry. Pruner is left out: it would delete finished jobs. */
+import { descendants, type Expr, isAlias, isAtom, keywordValue, labelOf, pairsOf, stringValue, tupleItems } from '../../../core/elixir/ir';
 import { hasServiceKeys } from '../../../core/libraries/oban';
+import { insertItems, isWrittenList } from '../../../core/project/additions/items';
 import { applyEdits, indentationAt } from '../../../core/text/positions';
 import { joinWithAnd } from '../../../core/text/words';
 import type { Setting } from '../config-file';
-import { mixDependenciesIn } from '../mix-file';
+import { mixDependencyIn } from '../mix-file';
 import type { InstallTarget } from '../recipe';
-import { asList, keywordIn, listAt, maskLiterals, slice, withItems } from '../source';
-import { type ObanInstance, settingsOf } from './instance';
+import { valuesOf } from '../syntax';
+import { type ObanInstance, optionValuesOf, settingsOf } from './instance';
 
 const queueEntry = 'default: 10';
 const lifelineOptions = 'rescue_after: :timer.minutes(30)';
@@ -29,25 +31,25 @@ const needsByOption: Readonly<Record<string, readonly Need[]>> = {
 const productionSettingsOf = (config: ObanInstance['config'], target: InstallTarget): readonly Setting[] =>
   settingsOf(config, target).filter(({ inProduction }) => inProduction);
 
+const optionsIn = ({ value }: Setting): readonly Expr[] => [...descendants(value)];
+const mentions = (exprs: readonly Expr[], ...keys: readonly string[]): boolean => exprs.some((e) => keys.some((key) => isAtom(e, key)));
+const hasModule = (exprs: readonly Expr[], suffix: string): boolean => exprs.some((e) => e.kind === 'alias' && e.name.endsWith(suffix));
+
 /** Says in which time zone production reads the instance's crontab. */
 export function timeZoneText({ config, inline }: ObanInstance, target: InstallTarget): string {
   const settings = productionSettingsOf(config, target);
-  const zones = settings.flatMap(({ path, value }) =>
-    [...slice(codeOf(path, target), value).matchAll(/\btimezone:\s*/g)].map(
-      ({ index, 0: key }) => /^"([\w/+-]+)"/.exec((target.draft.read(path) ?? '').slice(value.start + index + key.length))?.[1],
-    ),
-  );
+  const zones = valuesOf(settings.flatMap(optionsIn), 'timezone').map((e) => /^[\w/+-]+$/.exec(stringValue(e) ?? '')?.[0]);
   const [zone, ...others] = new Set(zones);
-  if (/\btimezone\b/.test(inline) || !isAllRead(inline, settings, target) || others.length > 0 || zones.includes(undefined))
+  if (mentions(inline, 'timezone') || !isAllRead(inline, settings, target) || others.length > 0 || zones.includes(undefined))
     return 'in Oban’s `timezone:`, or in UTC if it has none';
   return zone === undefined ? 'UTC' : `in ${zone}, Oban’s \`timezone:\``;
 }
 
-const isAllRead = (inline: string, settings: readonly Setting[], target: InstallTarget): boolean =>
-  !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every((one) => isLiteral(one, target));
+const isAllRead = (inline: readonly Expr[], settings: readonly Setting[], target: InstallTarget): boolean =>
+  !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every(isLiteral);
 
 export function takesServiceKeys({ project, draft }: InstallTarget): boolean {
-  const listed = mixDependenciesIn(draft.read('mix.exs') ?? '').find(({ name }) => name === 'oban');
+  const listed = mixDependencyIn(draft.read('mix.exs'), 'oban');
   return hasServiceKeys({ locked: project.locked?.oban, requirement: listed?.requirement?.text });
 }
 
@@ -62,23 +64,23 @@ export function extendInstance({ name = 'Oban', config, inline }: ObanInstance, 
   const settings = productionSettingsOf(config, target);
   const sources = [
     { place: `The code that starts \`${name}\``, code: inline },
-    ...settings.map(({ path, value }) => ({ place: path, code: slice(codeOf(path, target), value) })),
+    ...settings.map((setting) => ({ place: setting.path, code: optionsIn(setting) })),
   ];
   for (const { place, code } of sources) draft.note('code', ...turnedOffNotes(place, code, job));
-  const options = sources.map(({ code }) => code).join('\n');
+  const options = sources.flatMap(({ code }) => code);
   // Elsewhere, a `false` may apply to some nodes only, and the others still need Lifeline.
   const isLifelineOff = sources.some(({ place, code }) => /\/(?:config|prod)\.exs$/.test(place) && isFalseIn(code, 'lifeline'));
   const missing = missingNeeds(job, options).filter((need) => need !== 'lifeline' || !isLifelineOff);
   // Queue and plugin lists in code are not merged with configured ones, so extending the configuration would not work.
-  const hasLists = /\b(?:queues|plugins|crontab|cron|lifeline):|:(?:queues|plugins|cron|lifeline)\b/.test(inline);
+  const hasLists = mentions(inline, 'queues', 'plugins', 'crontab', 'cron', 'lifeline');
   const canEdit = settings.length > 0 && !hasLists;
   const isKnown = isAllRead(inline, settings, target);
 
   const add = (need: Need): boolean => {
     if (need === 'queue') return addToLists(config, 'queues', queueEntry, isKnown, target);
-    if (need === 'cron' && job && /\bcrontab:/.test(options)) return addToLists(config, 'crontab', job, false, target);
+    if (need === 'cron' && job && valuesOf(options, 'crontab').length > 0) return addToLists(config, 'crontab', job, false, target);
     // Oban does not start with a plugin twice, so one is added only where no list can have it already.
-    if (!isKnown || (need === 'cron' ? /Cron\b|\bcron:/ : /\blifeline:/).test(options)) return false;
+    if (!isKnown || valuesOf(options, need).length > 0 || (need === 'cron' && hasModule(options, 'Cron'))) return false;
     return need === 'cron'
       ? addPlugin(config, 'Cron', `crontab: [${job}]`, target)
       : addPlugin(config, 'Lifeline', lifelineOptions, target);
@@ -94,22 +96,20 @@ export function requirementsText(needs: readonly Need[], job: string | undefined
   return `Make sure that it has ${needs.map((need) => `${parts[need]}, or ${harms[need]}`).join('; and ')}.${once}`;
 }
 
-/** The needs that `options`, the source of an instance's options, does not show to be met. */
-export function missingNeeds(job: string | undefined, options: string): readonly Need[] {
+/** The needs that an instance's options do not show to be met. */
+export function missingNeeds(job: string | undefined, options: readonly Expr[]): readonly Need[] {
   const worker = /, ([A-Z][\w.]*)/.exec(job ?? '')?.[1];
   const isMet = {
-    queue: /\bqueues:[\s\S]*\bdefault:/.test(options),
-    lifeline: /Lifeline\b|\blifeline:(?!\s*false\b)/.test(options),
-    cron: worker === undefined || options.split(/[^\w.]+/).includes(worker),
+    queue: valuesOf(options, 'queues').length > 0 && valuesOf(options, 'default').length > 0,
+    lifeline: hasModule(options, 'Lifeline') || valuesOf(options, 'lifeline').some((e) => !isAtom(e, 'false')),
+    cron: worker === undefined || options.some((e) => isAlias(e, worker)),
   };
   return (Object.keys(isMet) as Need[]).filter((need) => !isMet[need]);
 }
 
-const codeOf = (path: string, { draft }: InstallTarget): string => maskLiterals(draft.read(path) ?? '');
+const isFalseIn = (code: readonly Expr[], option: string): boolean => optionValuesOf(code, option).some((e) => isAtom(e, 'false'));
 
-const isFalseIn = (code: string, option: string): boolean => new RegExp(String.raw`(?:\b${option}:|:${option},)\s*false\b`).test(code);
-
-function turnedOffNotes(place: string, code: string, job: string | undefined): readonly string[] {
+function turnedOffNotes(place: string, code: readonly Expr[], job: string | undefined): readonly string[] {
   return Object.entries(needsByOption).flatMap(([option, needs]) => {
     const results = needs.filter((need) => job !== undefined || need !== 'cron').map((need) => harms[need]);
     if (results.length === 0 || !isFalseIn(code, option)) return [];
@@ -118,29 +118,25 @@ function turnedOffNotes(place: string, code: string, job: string | undefined): r
 }
 
 /** Whether options in code pass through a function of another module, which may add a plugin. */
-const callsUnreadCode = (inline: string): boolean => /(?<![\w.])(?!(?:Application|Keyword|System)\.)[A-Z][\w.]*\.[a-z]/.test(inline);
+const callsUnreadCode = (inline: readonly Expr[]): boolean =>
+  inline.some((e) => e.kind === 'call' && !e.local && !/^(?:Application$|Keyword$|System$|:)/.test(e.module ?? ''));
 
 /** Whether a setting is a keyword list, and its `plugins:`, if any, are `false` or a list of modules that are written out. */
-function isLiteral({ path, options, value }: Setting, target: InstallTarget): boolean {
-  const code = codeOf(path, target);
-  const plugins = keywordIn(code, options, 'plugins');
-  if (options.length === 0 || !/^[\s,\]]*$/.test(code.slice(options.at(-1)?.end, value.end))) return false;
-  if (!plugins || slice(code, plugins) === 'false') return true;
-  const list = asList(code, plugins);
-  return (
-    list !== undefined && !list.tail && list.items.every((item) => /^(?:[A-Z][\w.]*(?<!\.[a-z]\w*)$|\{\s*[A-Z])/.test(slice(code, item)))
-  );
+function isLiteral({ value }: Setting): boolean {
+  const plugins = keywordValue(value, 'plugins');
+  if (value.kind !== 'list' || value.tail || value.items.length === 0) return false;
+  if (!plugins || isAtom(plugins, 'false')) return true;
+  return plugins.kind === 'list' && !plugins.tail && plugins.items.every((item) => (tupleItems(item)[0] ?? item).kind === 'alias');
 }
 
 function addPlugin(config: ObanInstance['config'], name: string, options: string, target: InstallTarget): boolean {
   const module = `Oban.Plugins.${name}`;
   const entry = `{${module}, ${options}}`;
   // Development inherits the new plugin. If it has its own, only one of the same spelling replaces it, and any other stops the boot.
-  const development = settingsOf(config, target)
-    .flatMap(({ inProduction, path, value }) => (inProduction ? [] : slice(codeOf(path, target), value)))
-    .join('\n');
-  const isListed = development.includes(module);
-  if (!isListed && !development.includes(`${name.toLowerCase()}:`) && new RegExp(name, 'i').test(development)) return false;
+  const development = settingsOf(config, target).flatMap((setting) => (setting.inProduction ? [] : optionsIn(setting)));
+  const isListed = development.some((e) => isAlias(e, module));
+  const key = name.toLowerCase();
+  if (!isListed && valuesOf(development, key).length === 0 && development.some((e) => labelOf(e).toLowerCase().includes(key))) return false;
   const settings = takesServiceKeys(target) && !isListed ? baseSettingsOf(config, 'plugins', target) : [];
   if (settings.length === 0) return addToLists(config, 'plugins', entry, true, target);
   for (const setting of settings) addOption(setting, asServiceKeys(entry), target);
@@ -155,14 +151,11 @@ function addToLists(config: ObanInstance['config'], key: string, entry: string, 
   const { draft } = target;
   const added: boolean[] = [];
   // Edit in reverse order, so that the remaining offsets stay valid.
-  for (const { path, options, value } of [...productionSettingsOf(config, target)].reverse()) {
-    const code = codeOf(path, target);
-    const nested = key === 'crontab' ? /\bcrontab:\s*/.exec(slice(code, value)) : null;
-    const own = keywordIn(code, options, key);
-    if ((!own && !nested) || (own && slice(code, own) === 'false')) continue;
-    const list = nested ? listAt(code, value.start + nested.index + nested[0].length) : own && asList(code, own);
-    if (list) draft.edit(path, withItems(draft.read(path) ?? '', list, [entry]), what);
-    added.push(list !== undefined);
+  for (const { path, file, value } of productionSettingsOf(config, target).toReversed()) {
+    const list = key === 'crontab' ? valuesOf(descendants(value), key)[0] : keywordValue(value, key);
+    if (!list || isAtom(list, 'false')) continue;
+    if (isWrittenList(file, list)) draft.apply(path, insertItems(file.text, list, [entry]), what);
+    added.push(isWrittenList(file, list));
   }
   if (added.length > 0 || !mayCreate) return added.length > 0 && !added.includes(false);
   for (const setting of baseSettingsOf(config, key, target)) addOption(setting, `${key}: [${entry}]`, target);
@@ -173,10 +166,11 @@ function addToLists(config: ObanInstance['config'], key: string, entry: string, 
 function baseSettingsOf(config: ObanInstance['config'], option: string, target: InstallTarget): readonly Setting[] {
   const all = productionSettingsOf(config, target);
   const base = all[0]?.path.endsWith('/config.exs') ? all.slice(0, 1) : all;
-  return base.filter(({ path, value }) => !isFalseIn(slice(codeOf(path, target), value), option)).reverse();
+  return base.filter((setting) => !isFalseIn(optionsIn(setting), option)).reverse();
 }
 
-function addOption({ path, options }: Setting, option: string, { draft }: InstallTarget): void {
+function addOption({ path, value }: Setting, option: string, { draft }: InstallTarget): void {
+  const options = pairsOf(value).map(({ range }) => range);
   const last = options.at(-1);
   if (!last) return;
   const text = draft.read(path) ?? '';

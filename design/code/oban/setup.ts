@@ -1,7 +1,9 @@
 /** Adapts the Oban recipes to the project's database and to an existing Oban setup. */
+
 import { drillPath } from '../drill/recipes';
 import { findLibraryUsage } from '../in-use';
 import type { InstallTarget, Recipe, RecipeFile } from '../recipe';
+import { onOneLine } from '../text';
 import { asServiceKeys, extendInstance, missingNeeds, requirementsText, takesServiceKeys, timeZoneText } from './extend';
 import { instancesOf, type ObanInstance, settingsOf } from './instance';
 import migration from './migration.exs';
@@ -40,11 +42,11 @@ export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = t
     draft.note('code', ...instanceNotes(instance, instances));
     if (runsJobs) extendInstance(instance, job, target);
   } else {
-    const settings = block.replace(/^\s*#.*\n/gm, '').replace(/\s+/g, ' ');
+    const settings = onOneLine(block);
     draft.note(
       'code',
       `${signs[0] ?? 'The supervision tree'} names Oban, but its setup was not found, so none was added. If Oban does not run yet, add \`${settings}\` to config.exs, \`${write('config :my_app, Oban, testing: :manual')}\` to test.exs, and \`${write(obanChild)}\` to the supervision tree.`,
-      ...(runsJobs ? [`If Oban runs already, its options were not read. ${requirementsText(missingNeeds(job, ''), job)}`] : []),
+      ...(runsJobs ? [`If Oban runs already, its options were not read. ${requirementsText(missingNeeds(job, []), job)}`] : []),
       unknownNameNote,
     );
   }

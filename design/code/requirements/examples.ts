@@ -2,7 +2,7 @@
 import type { FilePlace } from '../../../core/libraries/release-setup';
 import { capitalize, joinWithAnd } from '../../../core/text/words';
 import { block, firstAddress, lines } from '../deployment/layout';
-import { indented } from '../source';
+import { indented } from '../text';
 import type { Example, Subject } from './types';
 
 /** A value, or the YAML below Kubernetes' `valueFrom`. */

@@ -33,6 +33,11 @@ export function needsOf(
   const ids = requirementsByOption[option] ?? [];
   const after = new Map([...project.files, ...files.map(({ path, text }) => [path, text] as const)]);
   const before = productionCodeOf(project);
+  // Without a project there is no parser, and all settings are generated ones.
+  const production =
+    project.files.size > 0
+      ? productionCodeOf({ ...project, files: after })
+      : settings.replace(/^ *#.*|^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
   const requiresList = requiredCountIn(settings) > 0;
   // A list that was optional so far may not be set.
   const known = variablesIn(before).filter((name) => name !== 'CLUSTER_NODES' || !requiresList || requiredCountIn(before) > 0);
@@ -52,7 +57,7 @@ export function needsOf(
     requiresList,
     usesSqlite: project.database === 'SQLite',
     disks,
-    newVariables: variablesIn(productionCodeOf({ ...project, files: after })).filter((name) => !known.includes(name)),
+    newVariables: variablesIn(production).filter((name) => !known.includes(name)),
     health: after.has(path)
       ? { call, isNew: !(project.defined?.modules[call.replace(/\.[^.]+$/, '')] ?? project.files.has(path)) }
       : undefined,

@@ -1,10 +1,12 @@
 /** The snippets of VS Code. */
 
 import { packageOf } from '../../../core/libraries/functions';
-import { packageOfStrategy } from '../../../core/libraries/libcluster';
+import { packageOfStrategy, requirementsByStrategy } from '../../../core/libraries/libcluster';
+import { recipes } from '../../../design/code/recipes';
 import { localConfigName } from '../../../design/code/release-config';
 import type { Snippet } from '../../../design/code/snippets';
 import { untestedServiceText } from '../../../design/code/tested';
+import type { OptionId } from '../../../design/decide/ids';
 import { snippetBodyOf } from './body';
 import type { Draft } from './draft';
 import { sourceDrafts } from './sources';
@@ -33,7 +35,11 @@ function snippetOf({ prefix, title, description, needs: listed, code, folder, se
   const strategies = code.match(/(?<=\bstrategy: )[A-Z][\w.]*/g) ?? [];
   const needs = [...new Set([...listed, ...strategies.flatMap((name) => packageOfStrategy(name) ?? [])])];
   const isConfig = code.startsWith('import Config');
-  const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
+  const [option, key = ''] = setup?.recipe ?? [];
+  const recipe = option === undefined ? undefined : recipes[option as OptionId][key];
+  const asked = [typeof recipe === 'object' && recipe.requirements, ...strategies.map((name) => requirementsByStrategy.get(name))];
+  const requirements: Record<string, string> = Object.assign({}, ...asked);
+  const packages = needs.map((name) => `${name} ${requirements[name] ?? packageOf(name)?.requirement}`).join(', ');
   const readsEnvironment = isConfig && /\bSystem\.(?:get|fetch)_env\b/.test(code);
   const place = isConfig && `For config/${readsEnvironment ? 'runtime' : '*'}.exs:`;
   const sentences = [place, description, packages && `Needs ${packages}.`, untestedServiceText(needs)];
@@ -42,7 +48,7 @@ function snippetOf({ prefix, title, description, needs: listed, code, folder, se
     title,
     body: snippetBodyOf(code.replace(/^import Config\n\n/, '')),
     description: sentences.filter(Boolean).join(' '),
-    setup: { ...(needs.length > 0 && { packages: needs }), ...setup },
+    setup: { ...(needs.length > 0 && { packages: needs }), ...(Object.keys(requirements).length > 0 && { requirements }), ...setup },
   };
   if (isConfig) return { ...snippet, include: (readsEnvironment ? filesReadAtStart : ['*.exs']).map((file) => `**/config/${file}`) };
   if (folder) return { ...snippet, include: [folder === 'test' ? '**/test/**/*.exs' : '**/migrations/*.exs'] };

@@ -121,13 +121,18 @@ const importBoundaries: readonly ImportBoundary[] = [
     ],
   },
   {
-    name: 'design imports only itself, core/text and core/libraries',
+    name: 'design imports only itself, and of core what reads and edits a tree, but not the parser',
     files: /^design\//,
-    allows: only(/^(?:design|core\/(?:text|libraries))\//),
+    allows: ({ from, isType }) =>
+      /^(?:design|core\/(?:text|libraries|project\/additions))\//.test(from) ||
+      /^core\/(?:elixir\/(?:ir|facts|tokens|delimiters)|analysis\/values\/data-flow|project\/(?:mix|environment)|lint\/gate\/broken-code)$/.test(
+        from,
+      ) ||
+      (from === 'core/elixir/extract' && isType),
     refuses: [
       ['design/code/code', 'node:path'],
       ['design/evaluate/operating', 'doctor/symptoms'],
-      ['design/code/code', 'core/elixir/facts'],
+      ['design/code/code', 'core/elixir/extract'],
       ['design/simulate/engine', 'lab/history/drill'],
     ],
   },

@@ -30,7 +30,7 @@ test('every regular expression that reads a project is linear', () => {
   assert.deepEqual(['/\\s+$/', '/(?:a|a)+b/', '/^\\s+/'].map(isLinear), [false, false, true]);
   const api = new API({ cwd: path.resolve('.') });
   try {
-    for (const folder of ['core', 'server', 'cli']) {
+    for (const folder of ['core', 'design', 'server', 'cli']) {
       const expressions = expressionsIn(api, folder);
       assert.ok(expressions.length > 5, folder);
       const slow = expressions.filter(({ text }) => !isLinear(text)).map(({ file, text }) => `${file}: ${text}`);

@@ -8,18 +8,22 @@ import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordPair, type List, type Pair, pairsOf, tupleItems } from '../../../elixir/ir';
 import { packageOf } from '../../../libraries/functions';
 import { baseNames, strategies, supervisor } from '../../../libraries/libcluster';
-import { insertAt, replace } from '../../../lint/edits/basic';
-import { addChildren } from '../../../lint/edits/children';
+import { withConflicts } from '../../../lint/conflicts';
+import { replace } from '../../../lint/edits/basic';
+import { addChildren, childConflictsOf } from '../../../lint/edits/children';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { addItemAfter, addItems, editIn, removeItem } from '../../../lint/edits/lists';
 import type { PlaceholderValue } from '../../../lint/edits/settings';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import { insertItems } from '../../../project/additions/items';
+import { dependencyCode } from '../../../project/additions/mix-options';
 import type { DependencyList } from '../../../project/missing-packages';
 import { appAt, type ProjectFacts } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
-import { indentationAt, type Range, type TextEdit } from '../../../text/positions';
+import type { Label } from '../../../text/labels';
+import type { Range, TextEdit } from '../../../text/positions';
 
 function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
   const list = config && evaluate(file, config.value).expr;
@@ -176,30 +180,29 @@ export function suggestClusterSupervisor(project: ProjectFacts): readonly Sugges
   const caveat = project.dependencies.has('libcluster_postgres')
     ? 'A database outage can then stop the application. The snippet `libcluster-keeper` outlasts one.'
     : undefined;
-  return suggestFix({ title: 'Start Cluster.Supervisor with the application', caveat }, addClusterSupervisor(project));
+  return suggestWithSupervisor(project, { title: 'Start Cluster.Supervisor with the application', caveat });
 }
 
 /** Adds a strategy's package. Also starts the supervisor if the project lacks it, and `isConfigured` says that it would find the topology. */
 export function suggestPackage(project: ProjectFacts, name: string, list: DependencyList, isConfigured: boolean): readonly Suggestion[] {
-  const item = `{:${name}, "${packageOf(name)?.requirement}"}`;
-  const dependency = editIn(project, 'mix.exs', (text) => addItemBelowComments(text, list, item));
+  const item = dependencyCode({ name, requirement: `${packageOf(name)?.requirement}` });
+  const dependency = editIn(project, 'mix.exs', (text) => insertItems(text, list, [item]));
   // Under a plain supervisor, the Postgres strategy stops the application in a database outage.
-  const child = isConfigured && name !== 'libcluster_postgres' && !project.code.mentions(supervisor) && addClusterSupervisor(project);
-  if (child) return suggestFix({ title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' }, dependency, child);
+  const startsToo = isConfigured && name !== 'libcluster_postgres' && !project.code.mentions(supervisor);
+  const label = { title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' };
+  const both = startsToo ? suggestWithSupervisor(project, label, dependency) : [];
+  if (both.length > 0) return both;
   const caveat = 'Run `mix deps.get`. If nothing starts the topology, `libcluster-supervisor-wiring` reports that next.';
   return suggestFix({ title: 'Add the package to mix.exs', caveat }, dependency);
 }
 
-/** The `deps` of a new project hold only comments. */
-function addItemBelowComments(text: string, list: DependencyList, item: string): SuggestedEdit {
-  const { start, end } = list.range;
-  const opening = text.slice(start, end - 1).trimEnd();
-  if (list.items.length > 0 || opening === '[') return addItems(text, list, [item]);
-  return insertAt(start + opening.length, `\n${indentationAt(text, start)}  ${item}`);
-}
-
-function addClusterSupervisor(project: ProjectFacts): SuggestedEdit | undefined {
+function suggestWithSupervisor(
+  project: ProjectFacts,
+  label: Label,
+  ...others: readonly (SuggestedEdit | undefined)[]
+): readonly Suggestion[] {
   const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
-  return addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
+  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
+  return withConflicts(childConflictsOf(project, app), suggestFix(label, ...others, child));
 }

@@ -5,9 +5,10 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { withConflicts } from '../../../lint/conflicts';
 import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
-import { addChildren } from '../../../lint/edits/children';
+import { addChildren, childConflictsOf } from '../../../lint/edits/children';
 import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
@@ -29,7 +30,8 @@ function startScopeEdit(file: FileFacts, project: ProjectFacts, scope?: string):
 export function startScopeSuggestions(file: FileFacts, project: ProjectFacts, scope?: string): Attempt {
   const edit = startScopeEdit(file, project, scope);
   if (!edit) return noEdit("Netsplit finds no list of children in the application's `start/2`, to which it could add the scope.");
-  return suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, edit);
+  const conflicts = childConflictsOf(project, appAt(project.apps, file.path)?.name);
+  return withConflicts(conflicts, suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, edit));
 }
 
 /**

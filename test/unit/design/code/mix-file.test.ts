@@ -1,11 +1,13 @@
 /** Tests the edits to mix.exs. */
+import '../../../support/parser';
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { readMix } from '../../../../core/project/mix';
 import { testIgnoreFilter, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
-import { withApplication, withCallbackModule, withDependencies, withTestIgnoreFilter } from '../../../../design/code/mix-file';
-
-const ra = { name: 'ra', requirement: '~> 3.1' };
-const telemetry = { name: 'telemetry', requirement: '~> 1.0' };
+import { Draft } from '../../../../design/code/draft';
+import { withApplication, withCallbackModule, withTestIgnoreFilter } from '../../../../design/code/mix-file';
+import { addPackages } from '../../../../design/code/packages';
+import { factsIn } from '../../../../design/code/syntax';
 
 function mix(deps: string): string {
   return `defmodule Shop.MixProject do
@@ -23,7 +25,15 @@ end
 `;
 }
 
-const withDependenciesAdded = (text: string) => withDependencies(text, [ra, telemetry]);
+function planFor(text: string) {
+  const files = new Map([['mix.exs', text]]);
+  const draft = new Draft(files);
+  const dependencies = readMix(factsIn(text))?.dependencies.map(({ name }) => name) ?? [];
+  addPackages(draft, ['ra', 'telemetry'], { dependencies, files }, { ra: '~> 3.1', telemetry: '~> 1.0' });
+  return { ...draft.finish(), notes: draft.notes.map(({ text }) => text) };
+}
+
+const withDependenciesAdded = (text: string) => planFor(text).files[0]?.text ?? text;
 
 const cases: readonly { readonly title: string; readonly before: string; readonly after: string }[] = [
   { title: 'an empty list', before: '    []', after: '    [\n      {:ra, "~> 3.1"},\n      {:telemetry, "~> 1.0"}\n    ]' },
@@ -51,8 +61,8 @@ const cases: readonly { readonly title: string; readonly before: string; readonl
   },
   {
     title: 'one of them is there',
-    before: '    [\n      {:ra, "2.7.0"},\n      {:plug, "~> 1.0"}\n    ]',
-    after: '    [\n      {:ra, "2.7.0"},\n      {:plug, "~> 1.0"},\n      {:telemetry, "~> 1.0"}\n    ]',
+    before: '    [\n      {:ra, "3.1.0"},\n      {:plug, "~> 1.0"}\n    ]',
+    after: '    [\n      {:ra, "3.1.0"},\n      {:plug, "~> 1.0"},\n      {:telemetry, "~> 1.0"}\n    ]',
   },
   {
     title: 'the bracket closes behind the last entry',
@@ -68,21 +78,51 @@ for (const { title, before, after } of cases) {
 }
 
 test('dependencies already in mix.exs are left unchanged', () => {
-  const text = mix('    [{:ra, "~> 2.0"}, {:telemetry, "~> 1.2"}]');
+  const text = mix('    [{:ra, "~> 3.0"}, {:telemetry, "~> 1.2"}]');
   assert.equal(withDependenciesAdded(text), text);
 });
 
-test('an inline `deps:` list is edited, but a missing, computed or unclosed list is not', () => {
-  assert.equal(
-    withDependenciesAdded('[app: :shop, deps: [{:plug, "1.0"}]]'),
-    '[app: :shop, deps: [{:plug, "1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}]]',
-  );
-  for (const text of ['', 'defp deps do\n  base() ++ []\nend', 'defp deps do\n  [{:plug, "1.0"}', 'defp deps_of(x) do\n []\nend']) {
-    assert.equal(withDependencies(text, [ra]), undefined, text);
+const projectWith = (body: string, rest = '') => `defmodule Shop.MixProject do\n  def project do\n    ${body}\n  end\n${rest}end\n`;
+const both = '{:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}';
+
+test('packages go into the list that `deps:` has on every path, whatever it is called', () => {
+  for (const [options, rest] of [
+    ['[deps: [{:plug, "1.0"}§]]', ''],
+    ['[deps: libs()]', '  defp deps, do: [{:old, "1.0"}]\n  defp libs, do: [{:plug, "1.0"}§]\n'],
+    ['[deps: deps()]', '  defp deps, do: Shared.all() ++ [{:plug, "1.0"}§]\n'],
+    ['[deps: deps()]', '  defp deps, do: [{:plug, "1.0"}§] |> Shared.pin()\n'],
+    ['[docs: [deps: [plug: "url"]], deps: [{:plug, "1.0"}§]]', ''],
+  ] as const) {
+    const text = projectWith(options, rest);
+    assert.equal(withDependenciesAdded(text.replace('§', '')), text.replace('§', `, ${both}`));
   }
+  assert.equal(withDependenciesAdded(projectWith('[app: :shop]')), projectWith(`[app: :shop, deps: [${both}]]`));
 });
 
-const projectWith = (body: string) => `defmodule Shop.MixProject do\n  def project do\n    ${body}\n  end\nend\n`;
+test('computed dependencies get an edit with a conflict, and a project without a place gets a step', () => {
+  const { files, proposals, conflicts } = planFor(projectWith('[deps: Shared.deps()]'));
+  assert.deepEqual([files, proposals?.[0]?.text], [[], projectWith(`[deps: Enum.concat(Shared.deps(), [${both}])]`)]);
+  assert.deepEqual(
+    conflicts?.map(({ path, line }) => `${path}:${line}`),
+    ['mix.exs:2'],
+  );
+  const none = planFor(projectWith('Shared.project()'));
+  assert.deepEqual([none.files, none.proposals], [[], undefined]);
+  assert.match(none.notes.join(), /^Add `\{:ra, .* to `deps` in mix\.exs/);
+});
+
+test('an edit that would break the file is not made, and its lines are left to the user', () => {
+  const text = projectWith('[app: :shop]');
+  for (const [added, reason] of [
+    ['[app: :shop, deps: [}]', /syntax error/],
+    ['[app: :shop, deps: missing]', /unbound variable/],
+  ] as const) {
+    const draft = new Draft(new Map([['mix.exs', text]]));
+    draft.edit('mix.exs', projectWith(added), 'Adds it.');
+    assert.deepEqual(draft.files, []);
+    assert.match(draft.manual[0]?.what ?? '', reason);
+  }
+});
 
 test('the filter for drill files is added to project/0, after the filters that it has', () => {
   const options = (last: string) => projectWith(`[\n      app: :shop,\n      ${last}\n    ]`);
@@ -92,8 +132,8 @@ test('the filter for drill files is added to project/0, after the filters that i
     options(`test_ignore_filters: [~r/a|b/, ${testIgnoreFilter}]`),
   );
   assert.equal(
-    withTestIgnoreFilter('  def project, do: [app: :shop, version: "1.0.0"]\nend\n'),
-    `  def project,\n    do: [\n      app: :shop,\n      version: "1.0.0",\n      ${testIgnoreFiltersOption}\n    ]\nend\n`,
+    withTestIgnoreFilter('defmodule A do\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n'),
+    `defmodule A do\n  def project,\n    do: [\n      app: :shop,\n      version: "1.0.0",\n      ${testIgnoreFiltersOption}\n    ]\nend\n`,
   );
 });
 
@@ -112,7 +152,7 @@ test('computed options and filters are not edited', () => {
 });
 
 test('an application goes before a tail or keywords, and a key is left to the user if a tail may have it', () => {
-  const application = (list: string) => `def application, do: ${list}`;
+  const application = (list: string) => `defmodule A do\n  def application, do: ${list}\nend`;
   const added = (list: string) => withApplication(application(`[extra_applications: ${list}]`), 'extra_applications', 'mnesia');
   assert.equal(added('[:logger | more()]'), application('[extra_applications: [:logger, :mnesia | more()]]'));
   assert.equal(added('[:logger, wx: :optional]'), application('[extra_applications: [:logger, :mnesia, wx: :optional]]'));

@@ -1,11 +1,16 @@
 /** Tests code generation in projects that already have part of the setup, or lack its prerequisites. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { withMaskedLiterals } from '../../../../core/elixir/tokens';
+import type { ChildList } from '../../../../core/project/additions/child-list';
+import { applyEdits, type TextEdit } from '../../../../core/text/positions';
+import { withProposals } from '../../../../design/code/changes';
 import { codeForDecision, codeForOption } from '../../../../design/code/code';
 import { camelCase, snakeCase } from '../../../../design/code/names';
 import { recipes } from '../../../../design/code/recipes';
-import { maskLiterals, withoutAliases } from '../../../../design/code/source';
-import { withChildren, withChildrenBeforeServer } from '../../../../design/code/supervision';
+import { childListOf, insertChildren, insertChildrenBeforeServer } from '../../../../design/code/supervision';
+import { factsIn } from '../../../../design/code/syntax';
 import type { GeneratedCode } from '../../../../design/code/types';
 import { decide } from '../../../../design/decide/decide';
 import type { OptionId } from '../../../../design/decide/ids';
@@ -448,6 +453,16 @@ test('the root of an umbrella gets no code; an application in it uses the shared
   );
 });
 
+/** Edits functions as if they were in a module, and other code as a script. */
+function editedChildren(code: string, editOf: (list: ChildList) => TextEdit | undefined): string | undefined {
+  const [head, foot] = /^def/m.test(code) ? ['defmodule App do\n', '\nend'] : ['', ''];
+  const list = childListOf([factsIn(head + code + foot)]);
+  const edit = list && editOf(list);
+  return edit && applyEdits(head + code + foot, [edit]).slice(head.length, -foot.length || undefined);
+}
+
+const withChildren = (code: string, added: string[], after: string[]) => editedChildren(code, (list) => insertChildren(list, added, after));
+
 test('supervisor children are inserted after their dependencies and before the endpoint, for common list shapes', () => {
   const start = (body: string) => `def start(_, _) do\n  ${body}\n  Supervisor.start_link(children, [])\nend\n`;
   const long = 'A'.repeat(80);
@@ -486,14 +501,14 @@ test('supervisor children are inserted after their dependencies and before the e
   const piped = '\n  |> Supervisor.start_link(strategy: :one_for_one)';
   assert.equal(withChildren(`  [A]${piped}`, ['New'], []), `  [A, New]${piped}`);
   assert.equal(withChildren(`  children = [A]\n  children${piped}`, ['New'], []), `  children = [A, New]\n  children${piped}`);
-  assert.equal(withChildren(`  all() |> wrap()${piped}`, ['New'], []), undefined);
+  assert.equal(withChildren(`  all() |> wrap()${piped}`, ['New'], []), `  Enum.concat(all() |> wrap(), [New])${piped}`);
   assert.equal(withChildren('def start(_, _), do: Shop.Tree.start_link()', ['New'], []), undefined);
 });
 
 test('children go before a tail that has the endpoint, unless the tail also starts what they need', () => {
   const start = (head: string, tail: string) => `Supervisor.start_link([${head} | web()], [])\ndefp web, do: [${tail}]`;
   const order = { after: ['Shop.Repo'], shared: ['Shop.Repo'], required: ['Shop.Repo'], supervisors: [] };
-  const edited = (text: string) => withChildrenBeforeServer(text, ['New'], order);
+  const edited = (text: string) => editedChildren(text, (list) => insertChildrenBeforeServer(list, ['New'], order));
   assert.equal(edited(start('Shop.Repo', 'Web.Endpoint')), start('Shop.Repo, New', 'Web.Endpoint'));
   assert.equal(edited(start('A', 'Shop.Repo, Web.Endpoint')), undefined);
   assert.equal(edited('Supervisor.start_link([A | db()] ++ List.wrap(Web.Endpoint), [])\ndefp db, do: [Shop.Repo]'), undefined);
@@ -533,8 +548,16 @@ test('a five-node design generates a drill with five nodes', async () => {
 });
 
 test('module references in every recipe resolve correctly whatever the project, repo and design are named', () => {
-  const references = (text: string) =>
-    withoutAliases(maskLiterals(text).replaceAll('__MODULE__', 'Self')).match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
+  // Parsing thousands of variants would take a minute, and the templates write aliases in only two ways.
+  const declaration = /\balias ([A-Z][\w.]*\w)(?:\.\{([^}]*)\}|, as: (\w+))?/g;
+  const references = (text: string) => {
+    const code = withMaskedLiterals(text).replaceAll('__MODULE__', 'Self');
+    const declared = [...code.matchAll(declaration)].flatMap(([, base = '', several, as]) =>
+      (several?.split(', ').map((name) => `${base}.${name}`) ?? [base]).map((name) => [as ?? name.split('.').at(-1), name] as const),
+    );
+    const names = code.replace(declaration, '').match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
+    return names.map((name) => name.replace(/^\w+/, (first) => new Map(declared).get(first) ?? first));
+  };
   const of = (option: OptionId, kind: string, module: string, repo: string, name: string) =>
     codeForOption(option, kind, name, { app: 'shop', module, repo, dependencies: [], files: new Map() }).files.map(({ text }) =>
       references(text),
@@ -650,8 +673,11 @@ test('settings go in the file that the release loads, and development gets a cop
     'a: [runtime_config_path: path()]',
     'a: [runtime_config_path: false]',
     'a: [], b: [runtime_config_path: "b.exs"]',
-  ])
-    assert.match((await generate({ ...phoenix, 'mix.exs': withReleases(releases), 'b.exs': '' }, 'ra', 'other')).notes, /may not load/);
+  ]) {
+    const { code, after } = await generate({ ...phoenix, 'mix.exs': withReleases(releases), 'b.exs': '' }, 'ra', 'other');
+    assert.match(code.conflicts?.[0]?.message ?? '', /may not load/);
+    assert.deepEqual([after['config/runtime.exs'], code.proposals?.map(({ path }) => path)], [undefined, ['config/runtime.exs']]);
+  }
 });
 
 test('a new child starts before the endpoint on every node, or a step says so', async () => {
@@ -693,4 +719,46 @@ test('a supervisor that is started by its module gets no children in that call',
   const added = (first: string) => withChildren(`def start(_, _), do: Supervisor.start_link(${first}, name: Top)`, ['Shop.Jobs'], []);
   assert.deepEqual(['Shop.Supervisor', '__MODULE__'].map(added), [undefined, undefined]);
   assert.match(added('Shop.Children.all()') ?? '', /Enum\.concat\(Shop\.Children\.all\(\), \[Shop\.Jobs\]\)/);
+});
+
+const startingWith = (body: string) =>
+  `defmodule Shop.Application do\n  use Application\n\n  def start(_, _) do\n    ${body}\n  end\nend\n`;
+const clusterIn = async (files: Files) => codeForOption('libcluster', 'other', 'cluster', await factsOf({ 'mix.exs': mix(), ...files }));
+const starting = ({ files }: GeneratedCode) => files.filter(({ text }) => text.includes('{Cluster.Supervisor')).map(({ path }) => path);
+
+test('children go to the supervisor that the application starts, not into the options of its `start_link`', async () => {
+  const supervisor = `defmodule Shop.Supervisor do
+  use Supervisor
+  def start_link(options), do: Supervisor.start_link(__MODULE__, options)
+  def init(_), do: Supervisor.init([Shop.Worker], strategy: :one_for_one)
+end
+`;
+  for (const call of ['Shop.Supervisor.start_link([])', 'Supervisor.start_link(Shop.Supervisor, [])']) {
+    const code = await clusterIn({ [application]: startingWith(call), 'lib/shop/supervisor.ex': supervisor });
+    assert.deepEqual([starting(code), code.conflicts], [['lib/shop/supervisor.ex'], undefined], call);
+  }
+  const unknown = await clusterIn({ [application]: startingWith('Other.Supervisor.start_link([])') });
+  assert.deepEqual(starting(withProposals(unknown)), []);
+  assert.match(unknown.notes.map(({ text }) => text).join(), /children was not found/);
+});
+
+test('a list of children that is only likely gets a conflict, and the other edits are ready', async () => {
+  const branches = (condition: string) => `if ${condition}, do: Supervisor.start_link([A], []), else: Supervisor.start_link([B], [])`;
+  for (const body of [branches('Shop.web?()'), 'children = [A]\n    Other.run(children)']) {
+    const code = await clusterIn({ [application]: startingWith(body) });
+    assert.deepEqual([starting(code), starting(withProposals(code))], [[], [application]], body);
+    assert.deepEqual(
+      code.conflicts?.map(({ path, line }) => [path, line]),
+      [[application, 4]],
+    );
+    assert.ok(code.files.some(({ path }) => path === 'mix.exs'));
+  }
+  const code = await clusterIn({ [application]: startingWith(branches('Mix.env() == :test')) });
+  assert.equal(code.conflicts, undefined);
+  assert.match(code.files.find(({ path }) => path === application)?.text ?? '', /\[A\].*\bB,\s+\{Cluster/s);
+});
+
+test('a module that the application only calls or aliases is not taken for a child', async () => {
+  const body = 'alias Cluster.Supervisor, as: Discovery\n    Discovery.describe()\n    Supervisor.start_link([A], [])';
+  assert.deepEqual(starting(await clusterIn({ [application]: startingWith(body) })), [application]);
 });

@@ -1,8 +1,10 @@
+import '../../../support/parser';
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { knownNamesIn } from '../../../../design/code/known-names';
 import { belongsIn, completionAt, readsBuildEnvironment } from '../../../../design/code/snippet-completion';
-import { bodyFor, isConfiguration, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
+import { bodyFor, isConfiguration, isTopology, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
 import { expand, filesOf, snippet, snippets, snippetTexts } from '../../../support/snippets';
 
 const offered = (before: string, path = '/src/shop/lib/a.ex') =>
@@ -109,17 +111,38 @@ test('a completed snippet has the names of the project, whatever its folder is c
 });
 
 test('a snippet refers to the module that an earlier snippet defined', () => {
-  const sources = [
+  const known = knownNamesIn([
     'defmodule Notes do\n  # @behaviour :ra_machine\nend',
     expand(snippet('ra-cluster'), 'lib/shop/ledger.ex'),
     expand(snippet('ids-snowflake'), 'lib/shop/ids.ex'),
     expand(snippet('one-instance'), 'lib/shop/mailer.ex'),
-  ];
-  assert.match(inserted('ra-config', { project, sources }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
-  assert.match(inserted('ra-config', { sources }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
-  assert.match(inserted('ra-query', { project, sources }), /\{Shop\.Ledger\.Machine, :query, \[:get/);
-  assert.match(inserted('ids-config', { project, sources }), /^ {2}config :shop, Shop\.Ids, number:/m);
-  assert.match(inserted('one-instance-config', { project, sources }), /^config :shop, Shop\.Mailer, run:/m);
+  ]);
+  assert.match(inserted('ra-config', { project, known }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
+  assert.match(inserted('ra-config', { known }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
+  assert.match(inserted('ra-query', { project, known }), /\{Shop\.Ledger\.Machine, :query, \[:get/);
+  assert.match(inserted('ids-config', { project, known }), /^ {2}config :shop, Shop\.Ids, number:/m);
+  assert.match(inserted('one-instance-config', { project, known }), /^config :shop, Shop\.Mailer, run:/m);
+});
+
+test('a snippet takes a module name that is free', () => {
+  const head = (...names: string[]) => {
+    const known = knownNamesIn([names.map((name) => `defmodule ${name} do\nend\n`).join('')]);
+    return inserted('ra-cluster', { project, path: 'lib/shop/orders.ex', known }).split('\n')[0];
+  };
+  assert.equal(head('Shop.Order'), 'defmodule Shop.Orders do');
+  assert.equal(head('Shop.Orders'), 'defmodule Shop.Orders.Raft do');
+  assert.equal(head('Shop.Orders', 'Shop.Orders.Raft'), 'defmodule Shop.Orders.Raft2 do');
+});
+
+test('a second topology takes a free name, and nothing else in it changes', () => {
+  const namesIn = (text: string) => [...new Set(knownNamesIn([text]).topologies)];
+  for (const { prefix } of snippets.filter(isTopology)) {
+    const first = inserted(prefix, { project });
+    const second = inserted(prefix, { project, known: knownNamesIn([first]) });
+    const [[name, ...others], third] = [namesIn(second), inserted(prefix, { project, known: knownNamesIn([`${first}\n${second}`]) })];
+    assert.deepEqual([namesIn(first), others, namesIn(third)], [['shop'], [], [`${name}2`]], prefix);
+    assert.equal(second.replaceAll(new RegExp(`(?<=topologies: \\[\\s*)${name}:`, 'g'), 'shop:'), first, prefix);
+  }
 });
 
 test('a child specification gets a comma only before another child', () => {

@@ -6,10 +6,10 @@ import { developmentSettings } from '../../../../design/code/deployment/topology
 import { withLineBreaks } from '../../../../design/code/line-breaks';
 import { withDevelopmentFirst } from '../../../../design/code/snippet-discovery';
 import { sampleOf } from '../../../../design/code/snippet-match';
-import { snippetOffers, snippetsInDocument } from '../../../../design/code/snippet-needs';
+import { snippetsInDocument } from '../../../../design/code/snippet-needs';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../../design/code/snippet-starters';
 import { applicationModule } from '../../../../design/code/supervision';
-import { type Files, factsOf, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
+import { type Files, factsOf, needsOf, offersOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
 
 const [application, runtime, raft] = ['lib/shop/application.ex', 'config/runtime.exs', 'lib/shop/raft.ex'];
@@ -235,7 +235,7 @@ test('each application of an umbrella can start a topology, until one does', asy
   const text = `import Config\n\n${expand(snippet('libcluster-topology'), runtime)}`;
   const member = { 'mix.exs': mix.replace('app: :shop', 'app: :shop, config_path: "../../config/config.exs"'), [shared]: text };
   const offersWith = async (added: Files) =>
-    snippetOffers(snippets, { path: runtime, text }, await factsOf({ 'mix.exs': mix.replace('app: :shop', 'apps_path: "apps"') }), [
+    offersOf({ path: runtime, text }, await factsOf({ 'mix.exs': mix.replace('app: :shop', 'apps_path: "apps"') }), [
       { folder: 'apps/a', project: await factsOf({ ...withDnsCluster, ...member }) },
       { folder: 'apps/b', project: await factsOf({ ...fresh, ...member, ...added }) },
     ]);
@@ -327,7 +327,7 @@ test('Insert a Snippet starts a missing configuration, avoids a file with other 
   for (const { prefix } of starterSnippets(snippets).filter((one) => !needsModule(one))) {
     const place = await placeOf(prefix, fresh);
     assert.ok('text' in place, prefix);
-    const [offer] = starterOffers(snippets, place, await factsOf(fresh), []);
+    const [offer] = starterOffers(place, offersOf(place, await factsOf(fresh)));
     const written = { ...fresh, ...Object.fromEntries(offer?.files.map(({ path, text }) => [path, text]) ?? []) };
     const trimmed = (files: Files) => Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text.trimEnd()]));
     assert.deepEqual(trimmed(written), trimmed(await accept(prefix, place.path)), prefix);
@@ -335,4 +335,18 @@ test('Insert a Snippet starts a missing configuration, avoids a file with other 
   assert.equal((await placeOf('ra-stock-test', fresh)).path, 'test/shop/stock_test.exs');
   assert.equal((await placeOf('ra-cluster', { ...fresh, [raft]: '# Mine.' })).path, 'lib/shop/raft2.ex');
   assert.deepEqual(await placeOf('ra-cluster', await accept('ra-cluster', raft)), { path: raft, line: 0 });
+});
+
+test('a snippet asks for the version of a package that its code needs', async () => {
+  const requirementAfter = async (prefix: string, files: Files) =>
+    /\{:libcluster, "(.*?)"/.exec((await withNeeds(await withSnippet(files, prefix, runtime), runtime))['mix.exs'] ?? '')?.[1];
+  const older = {
+    ...fresh,
+    'mix.exs': mix.replace('do: []', 'do: [{:libcluster, "~> 3.3"}]'),
+    'mix.lock': '%{\n  "libcluster": {:hex, :libcluster, "3.5.0", "a", [:mix], [], "hexpm", "b"},\n}\n',
+  };
+  for (const files of [fresh, older]) {
+    assert.equal(await requirementAfter('libcluster-gossip', files), '~> 3.6 and >= 3.6.1');
+    assert.equal(await requirementAfter('libcluster-epmd', files), '~> 3.3');
+  }
 });
