@@ -149,10 +149,14 @@ function withUnexpandedEdits({ rule, asWritten }: RuleRun, finding: Finding): Fi
   if (finding.silencedBy) return finding;
   const places = [finding.range, finding.alsoAt ?? finding.range];
   const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
+  // A race may be marked in a wrapper's code, and without inlining at its write.
+  const sameRace = () =>
+    finding.defect === undefined ? undefined : asWritten().find(({ defect, silencedBy }) => defect === finding.defect && !silencedBy);
+  const suggester = once(() => (builder() === finding && unlessTooComplex(sameRace)) || builder());
   const { fix: _, ...rest } = finding;
   const fix = rule.fixable && builder().fix;
-  const why = (rule.fixable || rule.hasSuggestions) && { whyNoEdit: () => builder().whyNoEdit?.() };
-  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [], ...why };
+  const why = (rule.fixable || rule.hasSuggestions) && { whyNoEdit: () => suggester().whyNoEdit?.() };
+  return { ...rest, ...(fix && { fix }), suggestions: () => suggester().suggestions?.() ?? [], ...why };
 }
 
 /** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */

@@ -46,8 +46,8 @@ interface Declared {
   readonly named: Expr;
 }
 
-/** The gates that `start` declares, and those of each route, router and endpoint that leads to it. */
-export function gatesBefore(code: Code, start: ModuleInFile): readonly Gate[] {
+/** The gates that `start` declares, and those of each route, router and endpoint that leads to it. If some routes lead to one of `actions`, those to its other actions are left out. */
+export function gatesBefore(code: Code, start: ModuleInFile, actions: readonly string[]): readonly Gate[] {
   const gates: Gate[] = [];
   const [way, routes] = [new Map([[start.module, start]]), new Set<Call>()];
   for (const each of way.values()) {
@@ -58,13 +58,22 @@ export function gatesBefore(code: Code, start: ModuleInFile): readonly Gate[] {
     if (override) gates.push(gateDefinedBy(each.file, override));
     const own = macrosOf(each).filter((call) => !routes.has(call) && !isForSomeRoutes(each.file, call));
     gates.push(...own.flatMap((call) => declaredBy(each.file, call)).flatMap((declared) => gatesOf(code, each, declared)));
-    for (const [route, router] of routesTo(code, each.module.name)) {
+    const all = routesTo(code, each.module.name);
+    const isRouted = each === start && all.some(([route]) => actions.includes(actionOf(route) ?? ''));
+    for (const [route, router] of all) {
       routes.add(route);
+      const action = isRouted ? actionOf(route) : undefined;
+      if (action !== undefined && !actions.includes(action)) continue;
       gates.push(...declaredAround(router, route).flatMap((declared) => gatesOf(code, router, declared)));
       way.set(router.module, router);
     }
   }
   return gates;
+}
+
+/** The function that a controller's route calls. The action of a `live` route is only an assign. */
+function actionOf({ name, args: [, , action] }: Call): string | undefined {
+  return name !== 'live' && routeMacros.includes(name) && action?.kind === 'atom' ? action.value : undefined;
 }
 
 const macrosOf = ({ file, module }: ModuleInFile): readonly Call[] => callsIn(file, module).filter((call) => !functionClauseOf(file, call));

@@ -37,6 +37,7 @@ export function hiddenCallerOf(
     [...new Set([...naming, ...applying])],
     (file, e) =>
       isApplier(e) &&
+      (isCautious || !calledFunction(file, e)) &&
       e.args.slice(0, -2).some((_, at) => {
         const [module, name] = e.args.slice(at).map((arg) => definitionOf(file, arg));
         const mayBeModule = isAlias(module, def.module.name) || (isNameLoose && isComputed(module));

@@ -1,13 +1,16 @@
 /** Lists what a function tests before it reaches an expression: fields of structs, and the results of calls. */
 
 import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, children, descendants, type Expr, isEnumeration } from '../../elixir/ir';
 import { isMulti } from '../../libraries/ecto';
+import { hasAnyEffect } from '../../libraries/functions';
 import { contains } from '../../text/positions';
-import { pathInPatternOf } from '../values/bindings';
+import { isRepoCall } from '../stores/store-calls';
+import { bindingOf, pathInPatternOf } from '../values/bindings';
 import { alwaysAborts, conditionsOf, testedValuesIn } from '../values/control-dependence';
 import { branchesOf, clausesOf, dependenciesOf, inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { isStatement } from '../values/result-branches';
+import { testsState } from './fields-read';
 
 export interface Check {
   /** The read of a field, the pair of a pattern, or a call. */
@@ -16,6 +19,10 @@ export interface Check {
   readonly value: Expr;
   /** Undefined for a call. */
   readonly field?: string;
+  /** For a call: whether the function goes on to use its result, so that the test only asks whether there is one. */
+  readonly isFetch?: boolean;
+  /** For a field: whether it is a condition of the query `value`, whose rows the function goes on to use. */
+  readonly isFilter?: true;
 }
 
 /** `isOpaque` marks the calls whose arguments decide nothing, such as a write. */
@@ -36,7 +43,7 @@ export function checksBefore(file: FileFacts, site: Expr, isOpaque: (e: Expr) =>
   const values = [...reachedFrom(tests, (e) => (isEnd(e) ? [] : inputsOf(file, e)))].flatMap((at): readonly Check[] => {
     const last = pathInPatternOf(file, at).at(-1);
     const field = at.kind === 'field' ? at.name : last?.step === 'key' ? last.key : undefined;
-    return field === undefined ? (at.kind === 'call' ? [{ at, value: at }] : []) : [{ at, value: at, field }];
+    return field === undefined ? (at.kind === 'call' ? [{ at, value: at, isFetch: inputs.has(at) }] : []) : [{ at, value: at, field }];
   });
   const heads = clausesOf(own.def)
     .filter(({ range }) => range.start <= own.clause.range.start && (!own.def.callback || range === own.clause.range))
@@ -48,7 +55,23 @@ export function checksBefore(file: FileFacts, site: Expr, isOpaque: (e: Expr) =>
       );
     return (e.kind === 'match' || e.kind === 'arrow') && isEarlier(e.value) ? checksInPattern(e.pattern, e.value) : [];
   });
-  return [...values, ...heads, ...matches];
+  return [...values, ...heads, ...matches, ...filtersBehind(file, site)];
+}
+
+/** The conditions of the queries whose rows `site` is given, or runs for. */
+function filtersBehind(file: FileFacts, site: Expr): readonly Check[] {
+  const collections = [...ancestorsOf(file, site)]
+    .filter(isEnumeration)
+    .flatMap((loop) => (loop.kind === 'for' ? loop.steps : children(loop).slice(0, 1)));
+  const inputs = reachedFrom([site, ...collections], (e) => (e.kind === 'arrow' ? [e.value] : inputsOf(file, e)));
+  const queries = [...inputs].filter((e) => e.kind === 'call' && e !== site && isRepoCall(e) && hasAnyEffect(e, 'reads rows'));
+  return queries.flatMap((value) =>
+    [...dependenciesOf(file, value)].flatMap((at): readonly Check[] => {
+      const isKeyword = at.kind === 'pair' && parentOf(file, at)?.kind === 'list';
+      const field = isKeyword ? atomOrTagOf(at.key) : at.kind === 'field' && !bindingOf(file, at.subject) ? at.name : undefined;
+      return field !== undefined && testsState(file, at) ? [{ at, value, field, isFilter: true }] : [];
+    }),
+  );
 }
 
 const isInMultiStep = (file: FileFacts, e: Expr): boolean =>

@@ -16,6 +16,7 @@ export function gateAdmittingOnce(
   sites: readonly ExprInFile[],
   effects: readonly CallEffect[],
   fields: readonly string[],
+  isOfAllRoutes: boolean,
 ): (Gate & { readonly keepsRecord: boolean }) | undefined {
   const update = sites[0]?.[0];
   const modules = new Map(sites.map(([e, file]) => [moduleOf(file, e), file]));
@@ -33,7 +34,8 @@ export function gateAdmittingOnce(
       (inserted.length > 0 && mayReadOneOf(code, run, inserted));
     return keepsRecord ? 'record' : writes.length > 0 ? 'unknown call' : undefined;
   };
-  const gates = [...modules].flatMap(([module, file]) => (module ? gatesBefore(code, { file, module }) : []));
+  const actions = sites.flatMap(([e, file]) => functionClauseOf(file, e)?.def.name ?? []);
+  const gates = [...modules].flatMap(([module, file]) => (module ? gatesBefore(code, { file, module }, isOfAllRoutes ? [] : actions) : []));
   const doubts = gates.map(doubtOf);
   const gate = gates[doubts.indexOf('record')] ?? gates[doubts.indexOf('unknown call')] ?? gates.find(({ clauses }) => !clauses);
   return gate && { ...gate, keepsRecord: doubts.includes('record') };

@@ -4,7 +4,8 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { usesSameStore } from '../stores/store-calls';
 import type { Code } from '../summaries/project-code';
-import { type RepeatRisk, repeatRisksOf, unlessTooLarge } from './repeat-risks';
+import type { RepeatRisk } from './outside-checks';
+import { repeatRisksOf, unlessTooLarge } from './repeat-risks';
 import { isFullyKnown, type RequestTrace, requestAround, writesOf } from './request-trace';
 
 /**

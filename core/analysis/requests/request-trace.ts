@@ -43,6 +43,8 @@ export interface RequestTrace {
   /** The update, and each call that leads to it. */
   readonly sites: readonly ExprInFile[];
   effects(): readonly Effect[];
+  /** `site`, and the calls that lead from it to the update. */
+  callsFrom(site: ExprInFile): readonly ExprInFile[];
   /** The writes in the function around `site`, in those between it and the update, and in its direct callers. */
   writesNear(site: ExprInFile): readonly CallEffect[];
   hiddenCaller(): BlindSpot | undefined;
@@ -84,9 +86,13 @@ export function requestAround(
     const start = [true, false].flatMap((isEarly) => invocationsBeside(site, isEarly));
     return runOf(code, start, ([e]) => skipped.has(e)).effects.filter(({ kind }) => kind !== 'reads');
   });
+  const callsFrom = (site: ExprInFile): readonly ExprInFile[] => [
+    ...reachedFrom([site], ([e]) => [callees.get(e)].filter((each) => each !== undefined)),
+  ];
   const writesNear = (site: ExprInFile): readonly CallEffect[] => {
-    const below = reachedFrom([site], ([e]) => [callees.get(e)].filter((each) => each !== undefined));
-    return [...below, ...sites.filter(([e]) => callees.get(e) === site).slice(0, maxDirectCallers)].flatMap((each) => writesBeside(each));
+    return [...callsFrom(site), ...sites.filter(([e]) => callees.get(e) === site).slice(0, maxDirectCallers)].flatMap((each) =>
+      writesBeside(each),
+    );
   };
   const hiddenCaller = once(() => {
     if (seen.size > maxFunctions) return spotAtHead('many callers', update);
@@ -97,7 +103,7 @@ export function requestAround(
   });
   const sender = once(() => firstFound(sites, (site) => (mayHaveSender(code, site) ? spotAtHead('sender', site) : undefined)));
   const gate = once((): BlindSpot | undefined => {
-    const found = gateAdmittingOnce(code, sites, effects(), fields);
+    const found = gateAdmittingOnce(code, sites, effects(), fields, isUnasked);
     return (
       found && {
         kind: !found.clauses ? 'unknown gate' : found.keepsRecord ? 'recording gate' : 'gate',
@@ -107,7 +113,7 @@ export function requestAround(
       }
     );
   });
-  return { sites, effects, writesNear, hiddenCaller, sender, gate };
+  return { sites, effects, callsFrom, writesNear, hiddenCaller, sender, gate };
 }
 
 function invocationsBeside([site, file]: ExprInFile, isEarly: boolean): readonly ExprInFile[] {

@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isVariable, stringValue } from '../../elixir/ir';
-import { repoModule } from '../../libraries/ecto';
+import { isMulti, repoModule } from '../../libraries/ecto';
 import { hasAnyEffect, libraryModuleOf } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { definitionOf } from '../values/data-flow';
@@ -22,7 +22,7 @@ export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb
 
 /** Whether both call the same key-value library, and so may use the same key. A Repo's rows are told apart by their schemas. */
 export const usesSameStore = (a: Expr, b: Expr | undefined): boolean =>
-  a.kind === 'call' && b?.kind === 'call' && a.module !== undefined && a.module === b.module && !isRepoCall(a);
+  a.kind === 'call' && b?.kind === 'call' && a.module !== undefined && a.module === b.module && !isRepoCall(a) && !isMulti(a);
 
 /** Whether the call goes to a table, a cache or a process that may keep state. */
 export const isStoreCall = (e: Expr): boolean =>

@@ -1,7 +1,7 @@
 /** Words the lines because of which the cure of a lost update may let a repeated request count twice. */
 
 import { storeRepeatRisksOf } from '../../analysis/requests/only-write';
-import type { RepeatRisk } from '../../analysis/requests/repeat-risks';
+import type { RepeatRisk } from '../../analysis/requests/outside-checks';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
@@ -14,10 +14,13 @@ type Protection = 'the lock' | 'the atomic update';
 const twice = 'or a repeated request counts twice.';
 
 const messages: Readonly<Record<RepeatRisk['kind'], (name: string, protection: Protection) => string>> = {
-  limit: (name, protection) => `\`${name}\` is checked before ${protection}. Repeat this check inside, or two requests can both pass it.`,
+  limit: (name, protection) =>
+    `\`${name}\` is checked before ${protection}. Put this check inside, with a current value and all that it allows, or two requests can both pass it.`,
   'old amount': (name, protection) =>
     `\`${name}\` is read before ${protection}, and passed on. Read it inside, or the update still uses the old value.`,
   check: (name, protection) => `\`${name}\` is read before ${protection}. Move this check inside, ${twice}`,
+  'old struct': (name, protection) =>
+    `\`${name}\` is read from a struct that was loaded before ${protection}. Lock and reload that row inside, and check it there, ${twice}`,
   'more checks': (name, protection) =>
     `\`${name}\` is read before ${protection}, and further callers have such checks. Move each inside, ${twice}`,
   'possible check': (name, protection) =>

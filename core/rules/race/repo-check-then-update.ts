@@ -56,16 +56,13 @@ export default {
           : `Check-then-update race: two requests can both claim this row. ${lockAdviceFor(database, true)}`,
         ...offering(() => {
           const use = { row, update, read, field, guarded: twice ? [test, twice.at] : [test], skipsLocked: !twice };
-          return bestRowLockOf(rowLocksOf(file, project, use), ({ covers }) =>
-            covers(test, field)
-              ? []
-              : [
-                  conflictAt(
-                    file,
-                    test,
-                    `\`${field}\` is checked before the lock. Repeat this check inside, or two requests can both pass it.`,
-                  ),
-                ],
+          const outside = conflictAt(
+            file,
+            test,
+            `This check of \`${field}\` cannot run under a lock on the row, and only that would end the race.`,
+          );
+          return bestRowLockOf(
+            rowLocksOf(file, project, use).map((lock) => ('covers' in lock && !lock.covers(test, field) ? outside : lock)),
           );
         }),
         related: [

@@ -12,6 +12,7 @@ import { criticalStatementsOf } from '../../../lint/edits/sections';
 import type { NoEditReason } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 import type { LockContext } from './lock-context';
+import { handledRollbackIn } from './locking/conflicts';
 import { isTransaction, transactionAround } from './locking/effects';
 import type { LockPlacement } from './locking/placement';
 import { statementsAround, type TransactionEdits, wrapInTransaction } from './locking/transaction';
@@ -80,7 +81,9 @@ export function enclose(
   if (!built) return obstacleIn(context, statements);
   if (built.value && isRepoCall(use.update) && !use.update.module && !(use.read?.module && isRepoCall(use.read)))
     return conflictAt(file, use.update, 'The Repo is a variable here, so the files do not tell in which one the transaction must run.');
-  return built;
+  const nested = handledRollbackIn(context.scene, file, built);
+  const consequence = 'may roll back its own transaction, and inside a new one the code could not go on after that.';
+  return nested ? conflictAt(nested.file, nested.e, `\`${shortNameOf(nested.file, nested.e)}\` ${consequence}`) : built;
 }
 
 function runsAtOnce(file: FileFacts, fn: Expr): boolean {

@@ -23,11 +23,12 @@ import { relyingOnEcto } from './repo-functions';
 
 const isRowLock = (attempt: LockAttempt): attempt is RowLock => 'suggestion' in attempt;
 
-/** Chooses the first lock with the fewest conflicts, counting those that `conflictsOf` adds. */
-export function bestRowLockOf(attempts: Iterable<LockAttempt>, conflictsOf: (lock: RowLock) => readonly Conflict[]): Attempt {
+/** Chooses the first lock with the fewest conflicts, counting those that `conflictsOf` adds. One that the lock itself causes weighs more. */
+export function bestRowLockOf(attempts: Iterable<LockAttempt>, conflictsOf: (lock: RowLock) => readonly Conflict[] = () => []): Attempt {
   let best: Suggestion | undefined;
   let whyNoEdit: NoEditReason | undefined;
-  const countOf = ({ conflicts = [] }: Suggestion): number => conflicts.length;
+  const countOf = ({ conflicts = [] }: Suggestion): number =>
+    conflicts.length + conflicts.filter(({ needsReview }) => needsReview).length / 2;
   for (const attempt of attempts) {
     if (!isRowLock(attempt)) whyNoEdit = attempt;
     const [found] = isRowLock(attempt) ? withConflicts(conflictsOf(attempt), [attempt.suggestion]) : [];

@@ -57,9 +57,12 @@ export function reloadOf(file: FileFacts, project: ProjectFacts | undefined, wri
   if (!named) return conflictAt(file, row, 'The row has no name by which it could be reloaded: bind it to a variable first.');
   const known = schemaOfRow(code, file, row);
   const schemas = known.unloaded ? [known] : schemasWithField(code, field);
-  const fields = fieldsInConflict(file, project, write).filter(
-    (each) => !schemas.some(({ unloaded }) => unloaded?.includes(each) && (known.unloaded || each !== field)),
-  );
+  const fields = fieldsInConflict(
+    file,
+    project,
+    write,
+    schemas.flatMap((each) => each.fields ?? []),
+  ).filter((each) => !schemas.some(({ unloaded }) => unloaded?.includes(each) && (known.unloaded || each !== field)));
   if (!fields.includes(field))
     return conflictAt(file, update, `A query does not load \`${field}\`, so a reload under a lock would not refresh it.`);
   if (known.isKeyless && !known.hasKeyFields)
@@ -107,12 +110,19 @@ export function reloadOf(file: FileFacts, project: ProjectFacts | undefined, wri
  * The fields that two runs of this clause contend for: those that it computes from the row, and those that the update sets. Ecto drops a
  * change that equals the struct's value, so the latter must be current too.
  */
-function fieldsInConflict(file: FileFacts, project: ProjectFacts | undefined, { row, update, field }: RowWrite): readonly string[] {
+function fieldsInConflict(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  { row, update, field }: RowWrite,
+  declared: readonly string[],
+): readonly string[] {
   const computed = fieldUpdates(file, project).filter(
     (each) => functionClauseOf(file, each.update) === functionClauseOf(file, update) && sameValue(file, each.row, row),
   );
   const changers = dependenciesInFileOf(file, changesOf(update), (e) => sameValue(file, e, row));
-  const set = changers.flatMap((e) => fieldsChangedBy(scopeAround(file, project), file, e));
+  const set = changers
+    .flatMap((e) => fieldsChangedBy(scopeAround(file, project), file, e))
+    .filter((name) => declared.length === 0 || declared.includes(name.replace(/_id$/, '')) || declared.includes(name));
   const handed = updatesBy(file, update, project, 3).flatMap((each) => (each.row && sameValue(file, each.row, row) ? each.changes : []));
   return [...new Set([field, ...computed.map((each) => each.field), ...set, ...handed.map((each) => each.field)])];
 }

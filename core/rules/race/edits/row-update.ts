@@ -1,18 +1,24 @@
 /** Chooses the edits for a lost update in a row, and adds the conflicts that come from the request around it. */
 
+import type { ExprInFile } from '../../../analysis/calls/references';
 import type { CallEffect } from '../../../analysis/requests/call-effects';
-import { type RepeatRisk, repeatRisksOf, riskAt, unlessTooLarge } from '../../../analysis/requests/repeat-risks';
+import { type RepeatRisk, riskAt } from '../../../analysis/requests/outside-checks';
+import { repeatRisksOf, unlessTooLarge } from '../../../analysis/requests/repeat-risks';
 import { requestAround } from '../../../analysis/requests/request-trace';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { dependenciesOf, precedes, sameValue } from '../../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, calledModuleOf, descendants, type Expr, pairsOf, valueOfPair } from '../../../elixir/ir';
+import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, calledModuleOf, descendants, type Expr, isEnumeration, pairsOf, valueOfPair } from '../../../elixir/ir';
+import { isMulti } from '../../../libraries/ecto';
 import { hasConflicts, withConflicts } from '../../../lint/conflicts';
 import { type Attempt, isReason } from '../../../lint/edits/attempt';
+import { conflictAt } from '../../../lint/edits/places';
 import { repeatConflicts } from '../../../lint/edits/repeats';
 import type { Conflict, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { distinctBy } from '../../../text/collections';
+import { contains } from '../../../text/positions';
 import { hasRepoFunction } from '../analysis/repos';
 import { fieldChecksBefore } from '../analysis/row-checks';
 import { columnsSetBy } from '../analysis/row-columns';
@@ -21,6 +27,7 @@ import { type FieldUpdate, fieldUpdates, isCountingEdit, mapUpdates } from '../a
 import { otherColumnsOf, type RowSum, soundCuresOf } from '../analysis/sound-cures';
 import { schemaOfRow } from './ecto-query';
 import type { RowLock } from './lock-context';
+import { transactionAround } from './locking/effects';
 import { reloadHarmsOf, usesQueryPrefixes } from './locking/reload';
 import { scopeAround } from './locking/scope';
 import { isValidatedDebit } from './locking/validated-debit';
@@ -110,7 +117,10 @@ function incrementsOf(race: RowRace): readonly Suggestion[] {
     // An increment uses the stored value, so like a reload it would discard changes made in memory.
     fieldSetInMemory(code, [[row, file]], (each) => !schema.unloaded?.includes(each));
   if (isUnsafe) return [];
-  const isInQuery = (e: Expr, name?: string): boolean => name === field && checks.some((test) => dependenciesOf(file, test).has(e));
+  // In a `cond`, later conditions also depend on the check, and they would run before the query repeats it.
+  const isFollowedByTest = (check: Expr): boolean => conditionsOf(file, update).some(([test]) => test.range.start >= check.range.end);
+  const isInQuery = (e: Expr, name?: string): boolean =>
+    name === field && checks.some((test) => dependenciesOf(file, test).has(e) && !isFollowedByTest(test));
   return withConflicts(
     conflictsOf(race, { writes: [write], covers: isInQuery, by: 'increment', hasOwnConflicts: false }),
     relyingOnEcto(scopeAround(file, project), file, [update], built),
@@ -120,7 +130,30 @@ function incrementsOf(race: RowRace): readonly Suggestion[] {
 /** The lines because of which an edit may let a repeated request count twice, or pass a limit. */
 function conflictsOf(race: RowRace, protection: Protection): readonly Conflict[] {
   const risks = unlessTooLarge([race.write.update, race.file], () => risksOf(race, protection));
-  return repeatConflicts(risks, protection.by === 'lock' ? 'the lock' : 'the atomic update');
+  return protection.by === 'lock'
+    ? [...repeatConflicts(risks, 'the lock'), ...loopConflictsOf(race)]
+    : repeatConflicts(risks, 'the atomic update');
+}
+
+/** A loop that runs in one transaction holds the locks of all its rounds. A Multi runs its steps in one, wherever it is built. */
+function loopConflictsOf(race: RowRace): readonly Conflict[] {
+  const request = requestOf(race);
+  const isInMulti = ([e]: ExprInFile): boolean => e.kind === 'call' && isMulti(e);
+  const enclosed = request.sites
+    .filter((site) => isInMulti(site) || transactionAround(site[1], site[0]))
+    .map((site) => [site, request.callsFrom(site)] as const);
+  const loops = enclosed.flatMap(([outer, calls]) =>
+    calls.flatMap((site) => {
+      const [e, file] = site;
+      const loop = [...ancestorsOf(file, e)].find(
+        (above) => isEnumeration(above) && !(above.kind === 'call' && above.args[0] && contains(above.args[0].range, e.range)),
+      );
+      return loop && (site !== outer || isInMulti(site) || transactionAround(file, loop)) ? [[loop, file] as const] : [];
+    }),
+  );
+  const advice =
+    'This loop locks rows one by one in one transaction. Sort it by their ids, or two calls can deadlock, and let no row occur twice.';
+  return loops.slice(0, 1).map(([loop, file]) => conflictAt(file, loop, advice));
 }
 
 function risksOf(race: RowRace, { writes, covers: isCovered, by, hasOwnConflicts }: Protection): readonly RepeatRisk[] {

@@ -12,7 +12,7 @@ import type { Conflict } from '../../../../lint/rule';
 import { contains } from '../../../../text/positions';
 import { rowWriteSearch, sendsHttpResponse } from '../../analysis/commits';
 import { mayBeOnRepo } from '../repo-functions';
-import { hasEffect, hasExternalEffect, transactionAround } from './effects';
+import { hasEffect, hasExternalEffect, isTransaction, transactionAround } from './effects';
 import { type ExprSite, risksOf, slowSiteIn } from './hazards';
 import { definitionCalled, type EditScope } from './scope';
 import type { TransactionEdits } from './transaction';
@@ -80,10 +80,21 @@ const review = ({ file, e }: ExprSite, consequence: string, remainsAs?: string):
   ...(remainsAs && { remainsAs }),
 });
 
+const risksOfNewTransaction = (scene: EditScope, file: FileFacts, { held, value }: TransactionEdits) => {
+  const clause = value && functionClauseOf(file, value)?.clause;
+  return clause && risksOf(scene, [{ file, clause, held, moved: held.filter((e) => !transactionAround(file, e)) }]);
+};
+
+/** Finds a transaction after whose rollback the code goes on. Inside a new one, nothing can: not even a savepoint contains a rollback. */
+export function handledRollbackIn(scene: EditScope, file: FileFacts, built: TransactionEdits): ExprSite | undefined {
+  const opensTransaction = ({ file: home, e }: ExprSite): boolean =>
+    e.kind === 'call' && runOf(scene.project.code, [[e, home]], () => false).exprs.some(([part]) => isTransaction(part));
+  return risksOfNewTransaction(scene, file, built)?.aborting.find((site) => site.e !== built.value && opensTransaction(site));
+}
+
 /** `update` is the last write under the lock. */
 export function transactionConflictsOf(scene: EditScope, file: FileFacts, update: Call, built: TransactionEdits): readonly Conflict[] {
   const { held, value, movesEffect } = built;
-  const clause = functionClauseOf(file, update)?.clause;
   const calls = held.filter((e): e is Call => e.kind === 'call' && !isInTask(file, e));
   const isSlow = (call: Call): boolean => slowSiteIn(scene, file, [call]) !== undefined;
   const slow = [
@@ -96,9 +107,11 @@ export function transactionConflictsOf(scene: EditScope, file: FileFacts, update
   ].find(Boolean);
   const acts = (call: Call): boolean =>
     actsOutsideDatabase(scene, file, call) || (mustFollowCommit(scene, file, update, call) && hasUnseenEffect(scene, file, call));
-  const early = innermostOf(movesEffect ? calls.filter(acts) : []).filter((call) => call !== slow?.e);
-  const risks = value && clause && risksOf(scene, [{ file, clause, held, moved: held.filter((e) => !transactionAround(file, e)) }]);
-  const waiting = early.length > 0 || slow ? undefined : risks?.slow[0];
+  const early = innermostOf(movesEffect ? calls.filter((call) => !isTransaction(call) && acts(call)) : []).filter(
+    (call) => call !== slow?.e,
+  );
+  const risks = risksOfNewTransaction(scene, file, built);
+  const waiting = early.length > 0 || slow ? undefined : risks?.slow.find(({ e }) => !contains(e.range, update.range));
   return [
     ...(slow
       ? [

@@ -147,8 +147,8 @@ test('a check of what the request writes is named, and an unrelated check is not
     );
   const mark = 'Shop.Repo.update!(Ecto.Changeset.change(order, state: "paid"))';
   const conflictWith = (test: string, conflict: RegExp) => assertEdit(credit, /lock_row!/, [conflict], { 'lib/hook.ex': caller(test) });
-  conflictWith('order.state == "open"', /^if order\.state.*`state` is read before the lock\. Move this check inside/);
-  conflictWith('open?(order)', /^if open\?.*`open\?` is read before the lock\. Move/);
+  conflictWith('order.state == "open"', /^if order\.state.*`state` is read from a struct.*Lock and reload that row/);
+  conflictWith('open?(order)', /^if open\?.*`open\?` is read from a struct/);
   conflictWith('wallet.balance < 100', /^if wallet\.balance.*two requests can both pass it/);
   conflictWith('order.total > 0', /^Shop\.Repo\.update!.*may record that the update was made/);
 });
@@ -183,4 +183,62 @@ test('each obstacle is named at its line', () => {
   );
   const sqlite = { 'lib/repo.ex': project['lib/repo.ex'].replace('Postgres', 'SQLite3') };
   assert.match(editOf(credit, sqlite).reason, /^SQLite has no row locks/);
+});
+
+test('a query that picks the rows by what the request changes is a conflict, but a mere fetch is none', () => {
+  const paying = (filter: string) =>
+    module(
+      'Hook',
+      `import Ecto.Query
+      def pay(id) do
+        for order <- Shop.Repo.all(from(o in Shop.Order, where: ${filter})) do
+          Shop.Bank.credit(order.wallet, 5)
+          Shop.Repo.update!(Ecto.Changeset.change(order, state: "paid"))
+        end
+      end`,
+    );
+  assertEdit(credit, /lock_row!/, [/^for order.*`state` is read before the lock\. Move/], { 'lib/hook.ex': paying('o.state == "open"') });
+  assertEdit(credit, /lock_row!/, [/may record/], { 'lib/hook.ex': paying('o.id == ^id') });
+  const fetching = 'def pay(n), do: with({:ok, wallet} <- find(n), do: Shop.Bank.credit(wallet, 5))';
+  const find = 'defp find(n), do: {:ok, Shop.Repo.one!(from(w in Shop.Wallet, where: w.id == ^n, order_by: w.balance))}';
+  assertEdit(credit, /lock_row!/, [], { 'lib/hook.ex': module('Hook', `import Ecto.Query\n${fetching}\n${find}`) });
+});
+
+test('a loop is a conflict only if its locks are held together', () => {
+  const looping = (code: string) => ({ 'lib/hook.ex': module('Hook', `def pay(wallets) do\n${code}\nend`) });
+  const loop = 'Enum.each(wallets, fn wallet -> Shop.Bank.credit(wallet, 5) end)';
+  assertEdit(credit, /lock_row!/, [], looping(loop));
+  assertEdit(credit, /lock_row!/, [/^Enum\.each.*Sort it by their ids/], looping(`Shop.Repo.transaction(fn ->\n${loop}\nend)`));
+});
+
+test('a transaction that may roll back stays outside the new one, since the code goes on after it', () => {
+  const { code } = editOf(`def add(wallet, n) do
+    case charge(wallet, n) do
+      {:ok, _} -> :ok
+      {:error, _} -> Repo.update(cast(wallet, %{balance: wallet.balance + n}, [:balance]))
+    end
+  end
+
+  defp charge(wallet, n), do: Repo.transaction(fn -> if n > wallet.balance, do: Repo.rollback(:poor) end)`);
+  assert.match(code, /case charge\(wallet, n\) do.*\{:error, _\} ->\s+within_transaction/s);
+});
+
+test("a plug is a conflict only on the routes of the request's own action", () => {
+  const routed = (action: string) => ({
+    'lib/page.ex': module('Page', 'def pay(_conn, %{"wallet" => wallet}), do: Shop.Bank.credit(wallet, 1)'),
+    'lib/router.ex': module(
+      'Router',
+      `use Phoenix.Router
+      pipeline :once do
+        plug Vendor.Once
+      end
+      post "/pay", Shop.Page, :pay
+      scope "/" do
+        pipe_through :once
+        post "/other", Shop.Page, :${action}
+      end`,
+    ),
+  });
+  assertEdit(credit, /lock_row!/, [], routed('other'));
+  assertEdit(credit, /lock_row!/, [/^plug Vendor\.Once/], routed('pay'));
 });
