@@ -1,5 +1,5 @@
 /** Finds the Mix project and compiles it in the lab's mirror. */
-import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { repositoryOf } from '../../host/paths';
 import { excerpt, LabError } from '../error';
@@ -40,6 +40,7 @@ interface BuildDescription {
   readonly dependencies: readonly string[];
   /** The directory of the fetched dependencies, and that of each path dependency that is not the user's own code. */
   readonly dependencySources: readonly string[];
+  /** The consolidated protocols. In a `Project`, this is the run's own copy. */
   readonly consolidated: string;
   readonly config: string;
   readonly aliases: Aliases;
@@ -214,8 +215,19 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
       await taken?.stop();
       return undefined;
     };
-    return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively, isUntouched, takeMix };
+    const consolidated = copyProtocols(run, description.consolidated);
+    return { ...location, ...description, consolidated, cache: path.join(home, 'rewritten'), whole, exclusively, isUntouched, takeMix };
   }
+}
+
+/**
+ * Nodes load protocols lazily, so they cannot use the mirror's. Even if no source has changed, the next Mix run there may delete them and
+ * consolidate them again, as Elixir 1.19 does after a first build. That run may be `mix test`, while nodes boot.
+ */
+function copyProtocols(run: Run, consolidated: string): string {
+  const copy = path.join(mkdtempSync(path.join(run.directory, 'protocols-')), 'consolidated');
+  if (existsSync(consolidated)) cpSync(consolidated, copy, { recursive: true });
+  return copy;
 }
 
 async function compile(

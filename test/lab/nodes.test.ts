@@ -61,6 +61,8 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
 
   const lab = await openTestLab(path.join(root, 'apps/web/lib'), { env });
   t.after(() => lab.close());
+  // As Mix does for a moment when it consolidates the protocols again.
+  rmSync(path.join(lab.project.build, 'consolidated'), { recursive: true });
   const early: string[] = [];
   const nodes = await lab.boot(2, { beforeStart: async (node) => early.push(await node.eval('Process.whereis(Shop)')) });
   const [a, b] = [nodes[0]!, nodes[1]!];

@@ -32,13 +32,10 @@ defmodule Netsplit.Node do
   end
 
   # Since OTP 26 the code server can list a directory once, rather than try it for each module.
-  # Not the consolidated protocols: `mix test` may be writing them again, and while one is missing
-  # its original must be found.
-  defp prepend_paths([consolidated | paths]) do
+  defp prepend_paths(paths) do
     reversed = for path <- Enum.reverse(paths), do: String.to_charlist(path)
     cache = if function_exported?(:code, :add_pathsa, 2), do: [:cache], else: []
     apply(:code, :add_pathsa, [reversed | cache])
-    :code.add_patha(String.to_charlist(consolidated))
   end
 
   @doc "Turns off discovery. `mix test` calls only this, because browser tests need their endpoint."
