@@ -173,7 +173,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     const { root, mark } = projectWithEffects();
     const answering = async (answer: string) => {
       const env = { ...labEnv, NODE: process.execPath, CLI: path.resolve('dist/cli.js') };
-      const command = '"$NODE" "$CLI" drill --explore --explore-with Desk.print --time-budget 1ms';
+      const command = '"$NODE" "$CLI" drill --explore --explore-with Desk.print --allow-program touch --time-budget 1ms';
       const child = spawn('script', ['-qec', command, '/dev/null'], { cwd: root, env });
       let [output, wasAsked] = ['', false];
       child.stdout.on('data', (chunk) => {

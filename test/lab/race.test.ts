@@ -51,7 +51,7 @@ test('a race is shown and saved', async (t) => {
   assert.equal(shown.status, 1, shown.stderr);
   assert.match(
     shown.stderr,
-    /^netsplit: This runs the application in .* with MIX_ENV=test\..* no other machine\.\nnetsplit: saved test\/netsplit\/bank_deposit.race.exs\.\nnetsplit: on Elixir 1\.19 .*\n.*test_ignore_filters: .*\n$/,
+    /^netsplit: This runs the application in .* with MIX_ENV=test\..* are not fenced\.\nnetsplit: saved test\/netsplit\/bank_deposit.race.exs\.\nnetsplit: on Elixir 1\.19 .*\n.*test_ignore_filters: .*\n$/,
   );
   assert.equal(
     shown.stdout,

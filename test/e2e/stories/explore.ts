@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
-import { labEnv, mixExs, writeProject } from '../../support/lab';
+import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../support/lab';
 import { designPage as shown } from '../design-window';
 import { closeDrillPage, dialog, expand, labTimeout, row, runItem } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
@@ -207,4 +207,33 @@ step('the buttons after a blocked connection add the host to a setting, and run 
     assert.equal(connections > 0, choice === 'Allow');
   }
   store.close();
+});
+
+step('after a blocked program, Cancel allows nothing, and Run adds the program to a setting', async () => {
+  const mark = path.join(temporaryDirectory(), 'mark');
+  const allowed = () => JSON.parse(readFileSync(path.join(folder, '.vscode/settings.json'), 'utf8'))['netsplit.lab.allowPrograms'];
+  writeProject(poll('{:global, {:poll, id}}', `def sync, do: elem(System.cmd("touch", ["${mark}"]), 1)`), folder);
+  const blockAndAllow = async () => {
+    await workbench.messages().getByText('The lab blocked the start of touch (from lib/poll.ex:8)').waitFor(labTimeout);
+    await workbench.page.getByRole('button', { name: 'Allow and Run Again' }).click();
+    await dialog().getByText('netsplit.lab.allowPrograms: touch').waitFor();
+  };
+  await setFolderSettings('before the program', {
+    'netsplit.drill.arguments': ['--nodes', '2', '--scenario', 'boot'],
+    'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+  });
+  await runItem('synced');
+  await answer('Run');
+  await blockAndAllow();
+  await answer('Cancel');
+  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+
+  // The settings are those of the last confirmed run, so this one starts without a question.
+  await runItem('synced');
+  await blockAndAllow();
+  assert.deepEqual([allowed(), existsSync(mark)], [undefined, false]);
+  await answer('Run');
+  await row('synced').locator('.codicon-testing-passed-icon').waitFor(labTimeout);
+  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  assert.deepEqual([allowed(), existsSync(mark)], [['touch'], true]);
 });
