@@ -212,14 +212,19 @@ export class Lab {
 
   /** Describes an outside store that the user has allowed, or that the application has reached so far. */
   get reachedStore(): string | undefined {
-    const { permissions, reachedServer } = this.run;
+    const { permissions } = this.run;
     const [[host], [program], [folder]] = [permissions.allowed, permissions.programs, permissions.folders];
     return (
       (host && `the allowed host ${host.host}`) ??
       (program && `the allowed program ${program}`) ??
       (folder && `the allowed path ${folder}`) ??
-      (reachedServer && `the server at ${reachedServer}`)
+      this.serverReached.reason?.message
     );
+  }
+
+  /** See `Run.serverReached`. */
+  get serverReached(): AbortSignal {
+    return this.run.serverReached.signal;
   }
 
   /** Creates a directory to use as a VM's `TMPDIR`. */

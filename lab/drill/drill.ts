@@ -3,6 +3,7 @@ import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import type { DrillHistory, ScenarioName, Timeline } from '../history/drill';
 import { checkRef, type Lab, type LabOptions, openLab } from '../lab';
+import { ServerReached } from '../nodes/run';
 import { configurationOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
@@ -77,7 +78,7 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
       drills.push({ ...planned, previous: planned.spec.from ? await lab.previous(planned.spec.from) : undefined });
     options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
     await options.onReady?.(canOverlap(traits));
-    return { root, specs, histories: await runDrills(lab, drills, options, traits) };
+    return { root, specs, histories: await runApart(lab, drills, options, traits) };
   } catch (error) {
     throw lab.explain(error);
   } finally {
@@ -121,6 +122,25 @@ async function withExploredCalls(
 /** Whether several drills may run at once. With a Repo they may not, because each plans with all free connections of the server. */
 const canOverlap = (traits: ProjectTraits): boolean => traits.shared === undefined && !traits.hasDatabase;
 
+/** Clusters that turn out to share a server may have disturbed each other, so the drills then start again, with one cluster at a time. */
+async function runApart(
+  lab: Lab,
+  drills: readonly PlannedDrill[],
+  given: DrillOptions,
+  traits: ProjectTraits,
+): Promise<readonly DrillHistory[]> {
+  const options = { ...given, deadline: Math.min(given.deadline ?? Infinity, performance.now() + (given.budgetMs ?? Infinity)) };
+  if (!traits.shared && !lab.reachedStore) {
+    try {
+      return await runDrills(lab, drills, options, traits);
+    } catch (error) {
+      if (!(error instanceof ServerReached)) throw error;
+      options.progress?.(`Starting again with one cluster at a time, because more would share ${error.message}`);
+    }
+  }
+  return runDrills(lab, drills, options, { ...traits, shared: traits.shared ?? lab.reachedStore });
+}
+
 async function runDrills(
   lab: Lab,
   drills: readonly PlannedDrill[],
@@ -128,7 +148,7 @@ async function runDrills(
   traits: ProjectTraits,
 ): Promise<readonly DrillHistory[]> {
   const { deadline = Infinity, onEvent } = options;
-  const budgetMs = Math.max(0, Math.min(options.budgetMs ?? Infinity, deadline - performance.now()));
+  const budgetMs = Math.max(0, deadline - performance.now());
   const pool = canOverlap(traits) ? options.pool : undefined;
   const budget = new AbortController();
   const interruption = new AbortController();
@@ -137,6 +157,7 @@ async function runDrills(
   lab.signal.addEventListener('abort', interrupt, { once: true });
   const timer = setTimeout(() => budget.abort(new OutOfTime()), Math.min(budgetMs, 2 ** 31 - 1));
   const cancellations = drills.map(() => new AbortController());
+  const stops = [interruption.signal, budget.signal, ...(traits.shared ? [] : [lab.serverReached])];
 
   const began = performance.now();
   const all = drills.flatMap(({ outline }) => Array.from({ length: outline.repeat }, () => outline.scenarios).flat());
@@ -167,7 +188,7 @@ async function runDrills(
       options.onResult?.({ history: maskedHistory(), cluster: history.clusters.indexOf(timeline), scenario });
     const runner: Runner = new Runner(lab, planned, {
       traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
-      signal: AbortSignal.any([interruption.signal, budget.signal, (cancellations[index] as AbortController).signal]),
+      signal: AbortSignal.any([...stops, (cancellations[index] as AbortController).signal]),
       pool,
       nextValue: () => ++value,
       onScenarioStart: (name) => recordScenarioTime(timetable, name, 'began', performance.now()),

@@ -10,7 +10,7 @@ import { remove } from './directories';
 import type { Permissions } from './permissions';
 import type { Project } from './project';
 import { event, request } from './protocol';
-import type { Run } from './run';
+import { type Run, ServerReached } from './run';
 import type { Vm } from './vm';
 import type { WorkingCopy } from './working-copy';
 
@@ -105,7 +105,7 @@ export class Fence {
         this.blockedAtBoot.push(access);
       this.onMet(label, access);
     });
-    vm.on(serverReachedEvent, (host) => (run.reachedServer ??= host));
+    vm.on(serverReachedEvent, (host) => run.serverReached.abort(new ServerReached(host)));
     const listeners = mkdtempSync(path.join(run.sharedDirectory('listeners'), 'vm-'));
     void vm.exited.then(() => {
       this.#vms.delete(vm);

@@ -19,12 +19,18 @@ import { Vm } from './vm';
  */
 const maxTemporaryPath = 48;
 
+export class ServerReached extends Error {
+  constructor(address: string) {
+    super(`the server at ${address}`);
+  }
+}
+
 export class Run {
   readonly directory: string;
   readonly notices: string[] = [];
   readonly secrets = new ProjectSecrets();
-  /** The first server of this machine, other than the lab's own, to which a VM has connected. */
-  reachedServer: string | undefined;
+  /** Aborted once a VM has connected to a server of this machine that is not the lab's. The reason is a `ServerReached`. */
+  readonly serverReached = new AbortController();
   #shortDirectory: string | undefined;
   #temporaries = 0;
   readonly #shared = new Map<string, string>();

@@ -121,7 +121,9 @@ const root = writeProject({
 
     def wait_at(stage) do
       if System.get_env("STAGE") == stage and Node.list() != [] do
-        {:ok, _} = apply(:gen_tcp, :connect, [{127, 0, 0, 1}, String.to_integer(System.fetch_env!("STAGE_PORT")), []])
+        # As the application's own connection, it would make the clusters run in turn.
+        port = String.to_integer(System.fetch_env!("STAGE_PORT"))
+        {:ok, _} = Netsplit.Fence.exempt(fn -> apply(:gen_tcp, :connect, [{127, 0, 0, 1}, port, []]) end)
         Process.sleep(:infinity)
       end
     end
@@ -149,7 +151,6 @@ describe('cleanup after an interrupted drill', { concurrency: 3 }, () => {
         const databases = () => Number(psql(postgres, 'postgres', `SELECT count(*) FROM pg_database WHERE datdba = '${user}'::regrole`));
         const { server, port } = await listen((socket) => socket.resume());
         const DATABASE_URL = `ecto://${user}:secret@127.0.0.1:${postgres.env.PGPORT}/sentinel`;
-        // `test` opens the port. With `--allow-host`, the control run would end before the cluster starts.
         const env = { DATABASE_URL, MIX_ENV: 'test', TMPDIR: temporaryDirectory(), STAGE: stage, STAGE_PORT: String(port) };
         const { child, ended } = startDrill(root, [...args, '--nodes', '2', '--format', 'events'], env);
         t.after(() => [server.close(), child.kill('SIGKILL')]);

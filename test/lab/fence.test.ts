@@ -9,7 +9,7 @@ import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LabNode } from '../../lab/nodes/node';
 import { shop } from '../support/drill-projects';
-import { directorySnapshot, labEnv, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
+import { directorySnapshot, labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
@@ -206,6 +206,9 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
       new Set(met.map((each) => each.split(' ')[0])),
       new Set([`127.0.0.1:${env.HOOK}`, 'touch', 'sh', env.OUTSIDE, `${env.OUTSIDE}/full`]),
     );
+    const early = `{:ok, peer} = :peer.start_link(%{connection: :standard_io, wait_boot: false})
+      :peer.call(peer, :file, :write_file, [Routes.file("early"), ""], 60_000)`;
+    assert.equal(await b.eval(early), '{:error, :eacces}');
     met = [];
     const elsewhere = ':peer.start(%{connection: :standard_io, exec: {:os.find_executable(~c"env"), [~c"erl"]}})';
     await b.eval(`try do ${elsewhere} catch _, _ -> nil end`);
@@ -238,11 +241,25 @@ describe('the default fence', () => {
     assert.deepEqual(effects(), []);
   });
 
+  test('a drill starts again with one cluster at a time once a node connects to a server of this machine', async (t) => {
+    const { env } = await setUpExternalServices(t, { MIX_ENV: 'test' });
+    // Neither the libraries nor the sources name a store. The write of `mix.exs` needs no flag.
+    const project = writeProject({ 'mix.exs': `File.write!("${env.OUTSIDE}/loaded", "")\n${mixExs('shop')}` });
+    const flags = ['--nodes', '2', '--scenario', 'boot', '--setup', `{:ok, _} = :gen_tcp.connect({127, 0, 0, 1}, ${env.STORE}, [])`];
+    const { status, stdout, stderr } = await netsplit(project, ['drill', ...flags, '--observe', '1', '--format', 'json'], { env });
+    assert.equal(status, 0, stdout + stderr);
+    assert.match(stderr, new RegExp(`Starting again with one cluster at a time, .* the server at 127.0.0.1:${env.STORE}`));
+    assert.match(stdout, /The clusters ran one after the other/);
+    assert.doesNotMatch(stdout + stderr, /--allow-write/);
+  });
+
   test('even with --offline, mix test reaches this machine and runs allowed programs, but changes no outside file', async (t) => {
     const { env, effects } = await setUpExternalServices(t, { TMPDIR: temporaryDirectory() });
-    const body = `[error: :eacces] = Routes.files(); {:ok, _} = Routes.connect("STORE"); {_, 0} = System.cmd("true", []); File.write!(Path.join(System.tmp_dir!(), "left"), "")`;
+    const body = `[error: :eacces] = Routes.files(); {:ok, _} = Routes.connect("STORE"); {_, 0} = System.cmd("true", []); File.write!(Application.fetch_env!(:shop, :left), "")`;
     const project = writeProject({
       ...shop(['routes'], 'Depot'),
+      'config/config.exs': 'import Config\nimport_config "test.exs"',
+      'config/test.exs': 'import Config\nconfig :shop, left: Path.join(System.tmp_dir!(), "left")',
       'test/test_helper.exs': 'ExUnit.start()',
       'test/files_test.exs': `defmodule FilesTest do\nuse ExUnit.Case\ntest "files", do: (${body})\nend`,
     });

@@ -78,11 +78,23 @@ defmodule Mix.Tasks.Netsplit.Test do
     # As in the build, compilers such as elixir_make run without the fence.
     Mix.Task.run("compile", [])
     Netsplit.Control.pause(:mix_paused, :started)
+    reload_temporary_paths()
     Netsplit.Secrets.report_after(fn -> Mix.Task.run("app.config", []) end)
     Netsplit.Control.pause(:mix_paused, :loaded)
     if Mix.Project.umbrella?(), do: seed()
     Mix.Task.run("netsplit.test_application", :persistent_term.get(__MODULE__).arguments)
     Netsplit.Control.pause(:mix_paused, :tested)
+  end
+
+  # Mix has read the configuration with the shell's `TMPDIR`, and the fence has now set the run's.
+  defp reload_temporary_paths do
+    config = Mix.Project.config()[:config_path]
+    files = Enum.filter(Mix.Project.config_files(), &String.ends_with?(&1, ".exs"))
+
+    if File.exists?(config) and Enum.any?(files, &(File.read!(&1) =~ ~r/tmp_dir|TMPDIR/)) do
+      read = Config.Reader.read!(config, env: Mix.env(), target: Mix.target())
+      Application.put_all_env(read, persistent: true)
+    end
   end
 
   @doc "Sets the arguments of `mix test`, during the pause `:loaded`."

@@ -8,6 +8,9 @@ defmodule Netsplit.Fence.Peer do
   alias Netsplit.Database.Guard
   alias Netsplit.Fence.{Disk, Origin, Sockets, Strict}
 
+  @boot_limit_ms 30_000
+  @poll_ms 20
+
   @doc "Whether `:peer` starts this installation's `erl`. Another, or `ssh`, is just a program."
   @spec start?(Exception.stacktrace_entry() | nil, Path.t()) :: boolean
   def start?({:peer, _, _, _}, file) do
@@ -18,17 +21,31 @@ defmodule Netsplit.Fence.Peer do
   def start?(_starter, _file), do: false
 
   @doc """
-  Changes the options of `open_port/2` to a boot script that calls `boot/1`. A flag such as `-run`
+  Calls `open` with options of `open_port/2` whose boot script calls `boot/1`. A flag such as `-run`
   would be too late: `:peer` reports a node as started at the end of its script.
+
+  Returns once the node is fenced, since it answers calls before that, and with `wait_boot: false`
+  a test could make one.
   """
-  @spec enclose(list) :: list
-  def enclose(settings) do
+  @spec start(list, (list -> result)) :: result when result: port | atom
+  def start(settings, open) do
     {script, arguments} = take_script(Enum.map(:proplists.get_value(:args, settings), &~c"#{&1}"))
     origin = Origin.listen()
     File.write!(origin <> ".boot", with_step(script, {:apply, {__MODULE__, :boot, [origin]}}))
     paths = for module <- [__MODULE__, Kernel], do: Path.dirname(:code.which(module))
     flags = ["-pz" | paths] ++ ["-boot", origin]
-    [{:args, flags ++ arguments} | :proplists.delete(:args, settings)]
+    port = open.([{:args, flags ++ arguments} | :proplists.delete(:args, settings)])
+    # A detached node's port closes at once, so it does not show whether the boot has failed.
+    alive? = fn -> ~c"-detached" in arguments or Port.info(port) != nil end
+    if is_port(port), do: await_fence(origin, alive?, div(@boot_limit_ms, @poll_ms))
+    port
+  end
+
+  defp await_fence(origin, alive?, tries) do
+    if tries > 0 and File.exists?(origin <> ".boot") and alive?.() do
+      Process.sleep(@poll_ms)
+      await_fence(origin, alive?, tries - 1)
+    end
   end
 
   defp take_script(arguments) do
@@ -73,6 +90,8 @@ defmodule Netsplit.Fence.Peer do
     Netsplit.Control.load_agent()
     Origin.join(origin)
     :ok = :proc_lib.start(__MODULE__, :init, [Origin.call(__MODULE__, :inheritance, [])])
+    # `start/2` waits for this.
+    :ok = :prim_file.delete(origin <> ".boot")
   end
 
   @doc false

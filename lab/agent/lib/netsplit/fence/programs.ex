@@ -74,7 +74,7 @@ defmodule Netsplit.Fence.Programs do
 
   defp start(starter, %{file: file} = command, port, settings) do
     if Peer.start?(starter, file),
-      do: open(Fence.admit(:open, "run #{file}"), file, port, Peer.enclose(settings)),
+      do: Peer.start(settings, &open(Fence.admit(:open, "run #{file}"), file, port, &1)),
       else: open(admit(command, starter), file, port, settings)
   end
 
@@ -127,17 +127,16 @@ defmodule Netsplit.Fence.Programs do
   end
 
   defp open(:refused, _name, _port, _settings), do: :eacces
-  defp open(:permitted, _name, port, settings), do: :erts_internal.open_port(port, settings)
 
-  defp open(:boot, name, port, settings),
-    do: track(:erts_internal.open_port(port, settings), name)
+  defp open(verdict, name, port, settings) do
+    result =
+      with reply when is_reference(reply) <- :erts_internal.open_port(port, settings),
+           do: receive(do: ({^reply, result} -> result))
 
-  defp track(reply, name) when is_reference(reply),
-    do: receive(do: ({^reply, result} -> track(result, name)))
+    if verdict == :boot and is_port(result),
+      do: Sockets.opened_at_boot(result, "send to the program #{name}")
 
-  defp track(port, name) do
-    if is_port(port), do: Sockets.opened_at_boot(port, "send to the program #{name}")
-    port
+    result
   end
 
   defp first_word(line), do: hd(String.split(line, " "))
