@@ -23,15 +23,15 @@ defmodule MyApp.Thing do
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc """
-  Buffers a value: only the last one before the next write is stored, as JSON. One that Postgres
-  rejects is logged and dropped. New ids are refused while 100,000 are waiting.
+  Buffers a value: only the last one before the next write is stored, as JSON. Raises if Postgres
+  could not store the id or the value. New ids are refused while 100,000 are waiting.
   """
   @spec report(String.t() | integer | atom, term) :: :ok | {:error, :full}
-  def report(id, value) when id != nil do
-    id = to_string(id)
+  def report(id, value) do
+    id = Writer.id!(id)
 
     if :ets.info(__MODULE__, :size) < @most or :ets.member(__MODULE__, id) do
-      :ets.insert(__MODULE__, {id, value, DateTime.utc_now()})
+      :ets.insert(__MODULE__, {id, Writer.json!(value), DateTime.utc_now()})
       :ok
     else
       {:error, :full}

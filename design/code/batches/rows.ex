@@ -24,12 +24,12 @@ defmodule MyApp.Thing do
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Buffers a row. Data that Postgres cannot store as JSON is logged and dropped at the write."
+  @doc "Buffers a row. Raises if Postgres could not store the data as JSON."
   @spec add(term) :: :ok | {:error, :full}
   def add(data) do
     if :ets.info(__MODULE__, :size) < @most do
       id = Base.encode16(:crypto.strong_rand_bytes(16))
-      :ets.insert(__MODULE__, {id, DateTime.utc_now(), data})
+      :ets.insert(__MODULE__, {id, DateTime.utc_now(), Writer.json!(data)})
       :ok
     else
       {:error, :full}

@@ -6,5 +6,12 @@ defmodule MyApp.Repo.Migrations.CreateThing do
       add :id, :text, primary_key: true
       add :total, :bigint, null: false
     end
+
+    # One row for each start of a node's buffer. It keeps a retry from counting twice.
+    create table(:thing_writers, primary_key: false) do
+      add :id, :text, primary_key: true
+      add :previous, :bigint, null: false
+      add :highest, :bigint, null: false
+    end
   end
 end

@@ -1,22 +1,50 @@
 defmodule MyApp.Thing.Writer do
   @moduledoc """
-  Writes buffered entries to Postgres in batches, and never raises. While the database is down or
-  refuses writes, the entries stay in the buffer. So do those whose partition is missing, and all
-  while a required column has no default. One that is invalid or violates a constraint is logged
-  and dropped.
+  Writes buffered entries to Postgres in batches. While the database is down or refuses writes, the
+  entries stay in the buffer. So do those whose partition is missing, and all while a required
+  column has no default. One that violates a constraint or overflows a column is logged and dropped.
   """
 
   require Logger
 
-  @doc "Calls `insert` with each batch, and `remove` with each entry that was stored or dropped."
-  @spec write([entry], ([entry] -> term), (entry -> term)) :: :ok when entry: tuple
+  @doc "Returns the id as text. Raises if Postgres could not store or index it."
+  @spec id!(String.t() | integer | atom) :: String.t()
+  def id!(id) when id != nil do
+    id = to_string(id)
+
+    if byte_size(id) > 2_000 or not String.valid?(id) or String.contains?(id, <<0>>),
+      do: raise(ArgumentError, "an id must be text of at most 2,000 bytes")
+
+    id
+  end
+
+  @doc "Returns the value. Raises if Postgres could not store it as JSON."
+  @spec json!(value) :: value when value: term
+  def json!(value) do
+    library = Application.get_env(:postgrex, :json_library, Jason)
+    json = IO.iodata_to_binary(library.encode_to_iodata!(value))
+
+    # An escaped backslash before `u0000` is ordinary text.
+    if json |> String.replace("\\\\", "") |> String.contains?("\\u0000"),
+      do: raise(ArgumentError, "Postgres cannot store a NUL character")
+
+    value
+  end
+
+  @doc """
+  Calls `insert` with each batch, and `remove` with each entry that was stored or dropped. It keeps
+  their order, stops at the first batch that must wait, and never raises.
+  """
+  @spec write([entry], ([entry] -> term), (entry -> term)) :: :ok | :postponed when entry: tuple
   def write(entries, insert, remove) do
     entries |> Enum.chunk_every(5_000) |> Enum.each(&write_batch(&1, insert, remove))
   rescue
     # Ecto's sandbox, in tests.
-    DBConnection.OwnershipError -> :ok
+    DBConnection.OwnershipError -> :postponed
   catch
-    kind, reason -> Logger.warning("Write postponed: #{Exception.format_banner(kind, reason)}")
+    kind, reason ->
+      Logger.warning("Write postponed: #{Exception.format_banner(kind, reason)}")
+      :postponed
   end
 
   # Halves a rejected batch until the bad entry is alone.

@@ -1,6 +1,10 @@
 defprotocol(Jason.Encoder, do: def(encode(value, options)))
 defmodule Jason.EncodeError, do: defexception(message: "invalid byte")
 
+defmodule Jason do
+  def encode_to_iodata!(value), do: :jiffy.encode(Postgrex.Types.json(value), [:use_nil])
+end
+
 defmodule Postgrex.Types do
   @moduledoc "Parameters and results in PostgreSQL's binary format. Like Postgrex, it converts nothing."
 
@@ -16,7 +20,7 @@ defmodule Postgrex.Types do
   def encode(:timestamp, %NaiveDateTime{} = time),
     do: <<NaiveDateTime.diff(time, ~N[2000-01-01 00:00:00], :microsecond)::64>>
 
-  def encode(:jsonb, value), do: IO.iodata_to_binary([1, :jiffy.encode(json(value), [:use_nil])])
+  def encode(:jsonb, value), do: IO.iodata_to_binary([1, Jason.encode_to_iodata!(value)])
   def encode(:_text, values) when is_list(values), do: array(:text, 25, values)
   def encode(:_int8, values) when is_list(values), do: array(:int8, 20, values)
 
@@ -36,16 +40,16 @@ defmodule Postgrex.Types do
   end
 
   # Accepts and rejects what Jason does.
-  defp json(%DateTime{} = time), do: DateTime.to_iso8601(time)
-  defp json(list) when is_list(list), do: Enum.map(list, &json/1)
-  defp json(value) when is_atom(value) or is_number(value), do: value
+  def json(%DateTime{} = time), do: DateTime.to_iso8601(time)
+  def json(list) when is_list(list), do: Enum.map(list, &json/1)
+  def json(value) when is_atom(value) or is_number(value), do: value
 
-  defp json(text) when is_binary(text),
+  def json(text) when is_binary(text),
     do: if(String.valid?(text), do: text, else: raise(Jason.EncodeError))
 
-  defp json(map) when is_map(map) and not is_struct(map),
+  def json(map) when is_map(map) and not is_struct(map),
     do: Map.new(map, fn {key, value} -> {json(to_string(key)), json(value)} end)
 
-  defp json(%{__struct__: Ecto.Association.NotLoaded}), do: raise("cannot encode association")
-  defp json(value), do: raise(Protocol.UndefinedError, protocol: Jason.Encoder, value: value)
+  def json(%{__struct__: Ecto.Association.NotLoaded}), do: raise("cannot encode association")
+  def json(value), do: raise(Protocol.UndefinedError, protocol: Jason.Encoder, value: value)
 end

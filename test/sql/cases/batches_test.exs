@@ -70,13 +70,11 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :column
-  test "rows: only the bad ones are dropped" do
-    assert dropped(fn ->
-             for n <- 1..1_000, do: Rows.add(%{n: n})
-             Enum.each([nil | @bad_values], &Rows.add/1)
-             tick(Rows, :write)
-           end) == length(@bad_values)
-
+  test "rows: the bad ones raise in the caller, and the others are stored" do
+    for n <- 1..1_000, do: Rows.add(%{n: n})
+    for value <- @bad_values, do: catch_error(Rows.add(value))
+    Rows.add(nil)
+    tick(Rows, :write)
     assert sql(~s|SELECT count(*), sum((data->>'n')::int) FROM "column"|) == [[1_001, 500_500]]
     assert :ets.info(Rows, :size) == 0
   end
@@ -84,7 +82,8 @@ defmodule BatchesTest do
   @tag recipe: :column
   test "rows: an encoder error drops one row, and a writer error drops none" do
     assert dropped(fn ->
-             Rows.add(%{user: %{__struct__: Ecto.Association.NotLoaded}})
+             data = %{user: %{__struct__: Ecto.Association.NotLoaded}}
+             :ets.insert(Rows, {String.duplicate("0", 32), DateTime.utc_now(), data})
              for n <- 1..100, do: Rows.add(%{n: n})
              tick(Rows, :write)
            end) == 1
@@ -118,16 +117,16 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :desc
-  test "latest: any kind of id, the newest value wins, and only bad entries are dropped" do
+  test "latest: any kind of id, the newest value wins, and bad entries raise in the caller" do
     assert dropped(fn ->
              for n <- 1..1_000, do: Latest.report("device #{n}", %{n: n})
-             for {value, n} <- Enum.with_index(@bad_values), do: Latest.report("bad #{n}", value)
-             for id <- bad_ids(), do: Latest.report(id, %{})
+             for value <- @bad_values, do: catch_error(Latest.report("device 1", value))
+             for id <- bad_ids(), do: catch_error(Latest.report(id, %{}))
              Latest.report("42", %{a: 0})
              Latest.report(42, %{a: 1})
              Latest.report(:empty, nil)
              tick(Latest, :write)
-           end) == length(@bad_values) + 3
+           end) == 0
 
     assert count("desc") == 1_002
     value = fn -> sql(~s|SELECT value FROM "desc" WHERE id = '42'|) end
@@ -155,12 +154,14 @@ defmodule BatchesTest do
       tick(Sums, :write)
     end)
 
+    for id <- bad_ids(), do: assert_raise(ArgumentError, fn -> Sums.add(id) end)
+    catch_error(Sums.add("huge", 2 ** 63))
+
     assert dropped(fn ->
-             Enum.each(bad_ids(), &Sums.add/1)
-             Sums.add("huge", 2 ** 70)
+             for _ <- 1..2, do: Sums.add("huge", 2 ** 62)
              Sums.add(:x, -1)
              tick(Sums, :write)
-           end) == 4
+           end) == 1
 
     assert Enum.map(["7", :x, "huge"], &Sums.total/1) == [10_000, 999, 0]
   end
