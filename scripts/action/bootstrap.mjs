@@ -10,7 +10,7 @@ const { GITHUB_OUTPUT = '', RUNNER_TEMP = '', PATH = '' } = process.env;
 const searchPath = [path.dirname(process.execPath), ...PATH.split(path.delimiter)];
 
 /** Large tools that the build does not load. */
-const unusedTools = /^(?:@biomejs|@microsoft|@types|@vscode)\/|^(?:axe-core|mocha|playwright-core|tm-grammars|typescript)$/;
+const unusedTools = /^(?:@biomejs|@microsoft|@types|@types-26|@vscode)\/|^(?:axe-core|mocha|playwright-core|tm-grammars|typescript)$/;
 
 try {
   const [step, target = ''] = process.argv.slice(2);

@@ -76,7 +76,8 @@ export function workbenchOf(page: Page): Workbench {
   const problemsFilter = page.getByPlaceholder(/^Filter \(e\.g\. text/);
 
   /** Matches spaces with `\s`, because the editor renders them as non-breaking. */
-  const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escapeRegExp(text).replaceAll(' ', '\\s')) });
+  const line = (text: string) =>
+    editor.locator('.view-line').filter({ hasText: new RegExp(text.split(' ').map(RegExp.escape).join('\\s')) });
 
   async function take(query: string, row: string): Promise<void> {
     await input.fill(query);
@@ -182,8 +183,4 @@ export function workbenchOf(page: Page): Workbench {
     },
     picture: (name) => saveScreenshot(page, name),
   };
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
