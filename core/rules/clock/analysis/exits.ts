@@ -5,6 +5,7 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { callsIn, exprsIn, type FileFacts, fullNameOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, keywordValue, tupleItems } from '../../../elixir/ir';
+import { outputPattern } from '../../../libraries/functions';
 import type { NoEditReason } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
@@ -19,9 +20,6 @@ import { findSharingOf, holderNodeOf, isOutput, publicFieldIn } from './travels'
 type Project = ProjectFacts | undefined;
 
 const meaningless = 'and monotonic time means nothing on another node or after a restart.';
-
-/** Matches code that sends, stores or serialises data. */
-const outputPattern = /broadcast|abcast|multi_?ca|\b(?:e?rpc|Repo|File|Redix|Req|mnesia|dets)\.|encode|term_to_binary/;
 
 /** Returns where the time is sent, stored or serialised, or comes from outside. It must then stay wall-clock time. */
 export function exitOf(file: FileFacts, { expr, time, trace }: TimeCheck, project: Project): NoEditReason | undefined {
