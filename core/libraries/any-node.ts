@@ -10,7 +10,7 @@ const anyOf = (...patterns: readonly string[]): RegExp =>
 const knownCalls = anyOf(
   // Computations, clocks and random values.
   ':(lists|maps|math|queue|array|binary|string|unicode|re|sets|ordsets|orddict|gb_sets|gb_trees|proplists|calendar|rand|crypto).*',
-  '(Bitwise|Calendar|Duration|Exception|JSON|Macro|Version|Ecto.(UUID|Multi|Enum)|Gettext|Timex|Money|Phoenix.HTML).*',
+  '(Bitwise|Function|Calendar|Duration|Exception|JSON|Macro|Version|Ecto.(UUID|Multi|Enum)|Gettext|Timex|Money|Phoenix.HTML).*',
   ':erlang.(phash2|*_to_binary|binary_to_(term|integer|float|list)|byte_size|system_time|unique_integer|timestamp)|:os.(system_time|timestamp)',
   'System.(system_time|os_time|unique_integer|convert_time_unit)|:timer.(seconds|minutes|hours|tc)|:io_lib.format|:logger.*',
   'Enum.random|Application.app_dir|:code.priv_dir|(|d|n|dn)gettext|match\\?|function_exported\\?|Code.ensure_(loaded|compiled)*',
@@ -51,7 +51,7 @@ export const storedResults = anyOf(
 
 /** The results of these work only on their node, or hold a function, although the calls themselves do the same everywhere. */
 export const localHandles = anyOf(
-  'Regex.(re)?compile!?|:re.compile|:binary.compile_pattern|:crypto.*_init|:rand.seed*|Stream.*|IO.(bin)?stream|Function.*',
+  'Regex.(re)?compile!?|:re.compile|:binary.compile_pattern|:crypto.*_init|:rand.seed*|Stream.*|IO.(bin)?stream|Function.capture',
 );
 
 /** What each node counts for itself. */

@@ -1,5 +1,6 @@
 /** Collects a project's distributed components, groups them by kind, and adjusts each kind's partition behaviour to the project. */
 
+import { clusterRegistriesOf } from '../analysis/nodes/cluster-registry';
 import { groupBy } from '../elixir/facts';
 import { kindsWithDerivedPatterns, partKinds } from '../libraries/kinds';
 import { type PartKind, partPurposes } from '../libraries/part';
@@ -58,7 +59,9 @@ export function componentsOf(
   const guards: ReviewFacts['guards'][number][] = [];
   const components = readings.flatMap((reading) => {
     const { project, spotOf } = reading;
-    const parts = kindsWithDerivedPatterns.flatMap((kind) => findParts(kind, { project }));
+    // A cluster registry is listed by its processes, and not by its own names and remote calls.
+    const registries = clusterRegistriesOf(project.code).map(({ path }) => path);
+    const parts = kindsWithDerivedPatterns.flatMap((kind) => findParts(kind, { project })).filter(({ path }) => !registries.includes(path));
     const found = findCustomComponents(project.code);
     for (const search of found.stopped) stopped.add(search);
     for (const guard of found.guards) if (!whyCodeIsUnused(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });

@@ -23,10 +23,11 @@ for (const application of applications) {
   });
 }
 
+// `room-assumes-one-node` needs the module that an edit adds. test/cli/state-on-one-node.test.ts shows it.
 test('the examples show a finding of every rule that is on by default', () => {
   const shown = new Set(applications.flatMap(expectedOf).map((line) => line.split('\t')[2]));
   const missing = rules.filter((rule) => !rule.strict && !shown.has(rule.id)).map((rule) => rule.id);
-  assert.deepEqual(missing, []);
+  assert.deepEqual(missing, ['room-assumes-one-node']);
 });
 
 test('examples/inventory-fixed: check reports nothing', async () => {

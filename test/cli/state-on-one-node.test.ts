@@ -94,6 +94,14 @@ test('--fix leaves the edit alone, and --apply-suggestion applies it with its ca
   assert.deepEqual(JSON.parse((await netsplit(check, { cwd })).stdout).findings, []);
 });
 
+test('the review lists the shared process, and not the calls of the module', async (t) => {
+  const cwd = directory(t, project);
+  await netsplit(['check', '--apply-suggestion', 'lib/game.ex:5'], { cwd });
+  const { stdout } = await netsplit(['review'], { cwd });
+  assert.match(stdout, /Processes in a cluster registry \(`lib\/game\.ex:5`\).*The younger copy is stopped/);
+  assert.doesNotMatch(stdout, /cluster_registry\.ex:\d/);
+});
+
 test('a conflict outlasts its acceptance, also in the cache, until its quick fix is applied', async (t) => {
   const stats = 'defmodule Stats do\n  def games, do: Registry.count(Names)\nend\n';
   const [cwd, env] = [directory(t, { ...project, 'lib/stats.ex': stats }), { XDG_CACHE_HOME: directory(t, {}) }];
@@ -156,5 +164,5 @@ test('a draft finds a start that names the server by another alias', async (t) =
     'lib/page.ex': page('Lobby.enter(id, socket)', 'Game.add(id, item)'),
   });
   assert.equal((await netsplit(['drill', '--finding', 'lib/game.ex:5', '--save'], { cwd })).status, 2);
-  assert.match(read(cwd, 'test/netsplit/game.drill.exs'), /Lobby\.enter\("drill", raise\("TODO: a value for token"\)\)/);
+  assert.match(read(cwd, 'test/netsplit/game.drill.exs'), /Lobby\.enter\(key, raise\("TODO: a value for token"\)\)/);
 });

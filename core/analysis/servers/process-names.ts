@@ -7,13 +7,14 @@ import type { Place } from '../../text/positions';
 import { type CallSite, callSitesInFunction, placeOf, stepAt } from '../calls/call-graph';
 import { hasClusterRegistryName, namesakeOf } from '../nodes/cluster-registry';
 import { defineFlow } from '../solver/flow';
+import { roleOf } from '../sources/file-role';
 import { type Code, nameSegmentsOf, onceForName } from '../summaries/project-code';
 import { behaviourFromParameter } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
 import { type Flow, parameterAt } from '../values/flow/backward';
 import { everything, type Selectors, withPath } from '../values/flow/parts';
-import type { Server, TracedValue } from './servers';
+import { type Server, serversIn, type TracedValue } from './servers';
 
 export interface ProcessName {
   /**
@@ -93,6 +94,18 @@ export function namesOf(code: Code, server: Server): readonly PlacedName[] {
     each.kind === 'registry' ? { ...each, family: each.family ?? registryOf({ ...name, path: [...name.path, '2/3:via', '0/'] }) } : each,
   );
 }
+
+export interface NamedServer {
+  readonly server: Server;
+  readonly name: PlacedName;
+}
+
+/** Returns each name that a server of the project may get. */
+export const namedServersOf = (code: Code): readonly NamedServer[] =>
+  code
+    .gather([/[.:]start(?:_link)?\b|Registry\.register/], serversIn)
+    .filter(({ path }) => roleOf(path) === 'production')
+    .flatMap((server) => namesOf(code, server).map((name) => ({ server, name })));
 
 /** Returns the names that the expression `id` of a file may be or look up, without following a parameter to other files. */
 export const targetsOf = (code: Code, path: string, id: number): readonly ProcessName[] =>

@@ -1,5 +1,6 @@
 /** Runs the searches for coordination that the project implements itself, such as elections, locks and cache syncing. */
 
+import { clusterRegistriesOf } from '../../analysis/nodes/cluster-registry';
 import { roleOf } from '../../analysis/sources/file-role';
 import type { Code } from '../../analysis/summaries/project-code';
 import { OutOfSteps, withBudget } from '../../elixir/step-budget';
@@ -17,12 +18,14 @@ import { protocolKinds, protocolsOf } from './protocols';
 import { unawaitedCommandsOf } from './raft-commands';
 import { raftKinds, raftMembersOf } from './raft-members';
 import { remoteWritesOf } from './remote-writes';
+import { sharedRoom, sharedRoomsOf } from './shared-rooms';
 import { writingTimer, writingTimersOf } from './timers';
 
 export const customKinds: readonly PartKind[] = [
   ...protocolKinds,
   ...electionKinds,
   groupOwner,
+  sharedRoom,
   ...lockKinds,
   ...raftKinds,
   unawaitedCommands,
@@ -38,6 +41,7 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
   ['writes sent to other nodes', remoteWritesOf],
   ['locks outside the cluster', locksOf],
   ['names built by helpers', builtNamesOf],
+  ['processes in a cluster registry', sharedRoomsOf],
   ['changes of Raft membership', raftMembersOf],
   ['Raft commands sent in the background', unawaitedCommandsOf],
   ['caches updated by messages', syncedCachesOf],
@@ -68,8 +72,9 @@ export function findCustomComponents(code: Code): {
   readonly stopped: readonly string[];
 } {
   const stopped: string[] = [];
+  const registries = clusterRegistriesOf(code).map(({ path }) => path);
   const search = <Found extends Place>(what: string, find: (code: Code) => readonly Found[]): readonly Found[] =>
-    searchWithinBudget(what, stopped, () => find(code)).filter(({ path }) => roleOf(path) === 'production');
+    searchWithinBudget(what, stopped, () => find(code)).filter(({ path }) => roleOf(path) === 'production' && !registries.includes(path));
   return {
     sightings: searches.flatMap(([what, find]) => search(what, find)),
     guards: search('quorum and fencing checks', guardsOf),

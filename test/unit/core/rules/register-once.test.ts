@@ -156,6 +156,16 @@ const inTest = (body: string) => ({ 'test/room_test.exs': `defmodule RoomTest do
 const inRooms = '{:via, Registry, {Rooms, {:other, id}}}';
 
 const shared = start.replace('DynamicSupervisor', 'App.ClusterRegistry');
+const watching = (cleanUp: string) => ({
+  mount: 'GenServer.cast(Helper, {:watch, elem(Room.open(id), 1)})',
+  'lib/helper.ex': helper(`def handle_cast({:watch, pid}, _), do: {:noreply, Process.monitor(pid)}
+  def handle_info({:DOWN, _, _, _, _}, id) do
+    ${cleanUp}
+    {:noreply, id}
+  end`),
+});
+const ownStart = 'GenServer.start_link(__MODULE__, id, name: via(id))';
+const startingWith = (body: string) => ({ [`, do: ${ownStart}`]: ` do\n    ${body.replace('START', ownStart)}\n  end` });
 const traps = 'Process.flag(:trap_exit, true)';
 const announcing = 'def terminate(_reason, [id | _]), do: Phoenix.PubSub.broadcast(PubSub, id, :closed)';
 const saving = (body: string) => ({
@@ -273,6 +283,34 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
   'a function with its module in a message': [{ client: update, event: 'Room.update(id, &Enum.reverse/1)' }],
   'text that a regex has cleaned': [{ event: 'user = Regex.replace(~r/ +/, user, "")' }],
   'a function that the caller runs itself': [{ event: 'trim = fn name -> String.trim(name) end\n    user = Enum.map(user, trim)' }],
+  'a clean-up of a local table after an exit': [watching(':ets.delete(:watched, id)')],
+  'an imported function': [
+    {
+      'use GenServer': 'use GenServer\n  import DynamicSupervisor, only: [start_child: 2]',
+      'DynamicSupervisor.start_child': 'start_child',
+    },
+    '!import',
+  ],
+  'a module that wraps the start': [
+    {
+      '{__MODULE__, id}': '{Opener, id}',
+      server: 'Phoenix.PubSub.broadcast(PubSub, "room", user)',
+      'lib/opener.ex': 'defmodule Opener do\n  def start_link(id), do: Room.start_link(id)\nend\n',
+    },
+    'App.ClusterRegistry.start_child(RoomSupervisor, {Opener, id})',
+  ],
+  'a start_link that passes the error on': [
+    startingWith('case START do\n      {:ok, pid} -> {:ok, pid}\n      {:error, reason} -> {:error, reason}\n    end'),
+  ],
+  'a link in a room that traps exits': [{ init: traps, server: 'Process.link(user)' }],
+  'a room that announces the exit of a user': [
+    {
+      server: 'Process.monitor(user)',
+      client:
+        'def enter(id), do: join(id, self())\n  def handle_info({:DOWN, _, _, _, _}, users), do: {:noreply, Phoenix.PubSub.broadcast(PubSub, "room", :left) && users}',
+      mount: 'Room.enter(id)',
+    },
+  ],
   'a start that nothing calls': [{ client: 'def lobby, do: open(:lobby)' }],
   'a terminate/2 that only logs': [{ init: traps, client: 'def terminate(reason, _users), do: IO.inspect(reason)' }],
   'a terminate/2 that no supervisor runs': [{ client: announcing }],
@@ -503,6 +541,39 @@ end
     { ', name: via(id))': ')', init: 'Registry.register(Rooms, id, nil)' },
     /^Registry\.register.*already_registered/,
   ],
+  'a start_link that adopts a running process': [
+    {
+      'do: GenServer.start_link(__MODULE__, id, name: via(id))':
+        'do: with({:error, {:already_started, pid}} <- GenServer.start_link(__MODULE__, id, name: via(id)), do: {:ok, pid})',
+    },
+    /def start_link.*adopt/,
+  ],
+  'a handle as the value of the name': [{ '{Rooms, id}}': '{Rooms, id, :counters.new(1, [])}}' }, /defp via.*`:counters\.new`/],
+  'a function as a new value': [
+    { server: 'Registry.update_value(Rooms, user, fn _ -> fn -> users end end)' },
+    /update_value.*this function/,
+  ],
+  'a clean-up of shared data after an exit': [watching('Redix.command!(:redis, ["DEL", id])'), /^Redix.*younger of two/],
+  'a change by a task at boot': [
+    {
+      'children = [': 'children = [\n      {Task, &Seeds.load/0},',
+      'lib/stock.ex': 'defmodule Seeds do\n  def load, do: Room.join(1, :bot)\nend\n',
+    },
+    /def load.*each node would change/,
+  ],
+  'a start_link that asserts its success': [startingWith('{:ok, pid} = START\n    {:ok, pid}'), /^\{:ok, pid\} = GenServer.*unchanged/],
+  'a start_link that replaces the error': [
+    startingWith('case START do\n      {:ok, pid} -> {:ok, pid}\n      {:error, _} -> {:error, :failed}\n    end'),
+    /:failed.*unchanged/,
+  ],
+  'a clean-up by a process that the room spawns': [
+    {
+      init: 'room = self()\n    spawn(fn -> reap(room, id) end)',
+      client: 'defp reap(room, id) do\n    Process.monitor(room)\n    receive do\n      _down -> Redix.command!(:redis, ["DEL", id])\n    end\n  end',
+    },
+    /^_down.*younger of two/,
+  ],
+  'a link to a caller': [{ server: 'Process.link(user)' }, /^Process\.link.*trap exits/],
   'an old OTP': [{ '.tool-versions': 'erlang 24.3\n' }, /erlang.*OTP 25/],
 };
 

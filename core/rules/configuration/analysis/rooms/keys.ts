@@ -1,7 +1,7 @@
 /** Checks that a key means the same on every node. */
 
 import { stepAt } from '../../../../analysis/calls/call-graph';
-import { keyOriginsOf, keyPathOf } from '../../../../analysis/servers/process-names';
+import { keyOriginsOf, keyPathOf, type NamedServer } from '../../../../analysis/servers/process-names';
 import { defineFlow } from '../../../../analysis/solver/flow';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { everything, withPath } from '../../../../analysis/values/flow/parts';
@@ -11,7 +11,7 @@ import { localCounts, repoModule, serverAdapterPattern } from '../../../../libra
 import { hasAnyEffect } from '../../../../libraries/functions';
 import type { Place } from '../../../../text/positions';
 import { reposOf } from './known-calls';
-import type { NamedServer, Rooms } from './rooms';
+import type { Rooms } from './rooms';
 import { callsInFilesWith } from './server-code';
 import { callAt, type Tie, tie } from './tie';
 

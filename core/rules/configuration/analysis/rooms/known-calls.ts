@@ -17,7 +17,7 @@ export const reposOf = (code: Code): readonly { readonly name: string; readonly 
 
 export function isKnownCall(code: Code, { calls, within = '' }: Pick<Step, 'calls' | 'within'>): boolean {
   const { module } = splitName(calls);
-  if (isSameOnAnyNode(calls) || hasClusterRegistryName(module)) return true;
+  if (isSameOnAnyNode(calls) || (utilityModules.has(module) && module !== 'Kernel') || hasClusterRegistryName(module)) return true;
   if (module === '') return importsOnlyUtilities(code, within);
   const repos = reposOf(code);
   const named = repos.filter(({ name }) => name === module);

@@ -4,6 +4,7 @@
  */
 
 import { type CallSite, callersOfFunction, stepAt } from '../../../../analysis/calls/call-graph';
+import type { NamedServer } from '../../../../analysis/servers/process-names';
 import { isInRequest, sendsTo, startsOf } from '../../../../analysis/servers/server-calls';
 import { everyCallPath } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
@@ -16,7 +17,7 @@ import { functionsCalled, functionsRunAt, isDynamic, namesCalledAt } from './cal
 import { isKnownCall } from './known-calls';
 import { wordOf } from './registry-uses';
 import { resourceTies, storeAt } from './resources';
-import type { NamedServer, Rooms } from './rooms';
+import type { Rooms } from './rooms';
 import { callsBelowSites, callsInCallbacks, callsInFilesWith, isAmong, isRunByName, siteKeyOf, sitesOf } from './server-code';
 import { modulesStartedAt, startsChild } from './starts';
 import { requestPattern, targetIndexAt, targetsAt } from './targets';
@@ -93,18 +94,20 @@ export function* localTies(rooms: Rooms): Iterable<Tie> {
   yield* startedHelperTies(rooms, inside, isOwn);
 }
 
-/** Returns the local server, table or library that a call uses. Undefined for a message, which is a matter of its own line. */
+/** Returns the local server, registry, table or library that a call uses. Undefined if it is a matter of its own line. */
 export function causeAt(rooms: Rooms, site: CallSite): string | undefined {
   const { calls } = stepAt(site);
-  if (targetIndexAt(site) !== undefined) return localServerAt(rooms, site)?.server.module;
+  if (targetIndexAt(site) !== undefined)
+    return localServerAt(rooms, site)?.server.module ?? targetsAt(rooms.code, site).find(({ kind }) => kind === 'registry')?.family;
+  if (calls.startsWith('Registry.')) return stepAt(site).args[0]?.constant;
   if (/^(?::ets|:persistent_term)\./.test(calls)) return storeAt(rooms.code, site);
   if (/(?:Presence|Tracker)\./.test(calls)) return 'presences';
-  return /broadcast|^(?:Registry|Process|Kernel|:erlang)\./.test(calls) ? undefined : splitName(calls).module || calls;
+  return /broadcast|^(?:Process|Kernel|:erlang)\./.test(calls) ? undefined : splitName(calls).module || calls;
 }
 
 function unknownCallMessage(site: CallSite): string {
   const { calls } = stepAt(site);
-  if (/\.(?:local|direct)_broadcast|^Registry\.dispatch$/.test(calls))
+  if (/\.(?:local|direct)_broadcast|^Registry\.(?:dispatch|lookup|select|match)$/.test(calls))
     return 'Broadcast this to all nodes, since the process may have subscribers on any of them.';
   if (targetIndexAt(site) !== undefined)
     return "Check that this reaches the right process from any node, since a local name means that of the shared process's node.";

@@ -5,15 +5,17 @@ import { hasClusterRegistryName } from '../../../../analysis/nodes/cluster-regis
 import { defineFlow } from '../../../../analysis/solver/flow';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../../analysis/summaries/summary';
-import { calledFunction } from '../../../../analysis/values/data-flow';
+import { calledFunction, definitionOf } from '../../../../analysis/values/data-flow';
+import { returnedBy } from '../../../../analysis/values/flow/containers';
 import { everything, isWildcard, type Selectors, withPath } from '../../../../analysis/values/flow/parts';
-import { exprsIn, type FileFacts, findModule, parentOf } from '../../../../elixir/facts';
+import { exprsAt, exprsIn, type FileFacts, findModule, parentOf } from '../../../../elixir/facts';
 import { calledName, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
 import { laggingCalls, localCounts, localHandles, plainResults, storedResults } from '../../../../libraries/any-node';
 import { splitName } from '../../../../libraries/functions';
+import type { Place } from '../../../../text/positions';
 import { isKnownCall } from './known-calls';
 import type { Rooms } from './rooms';
-import { callsBelowSites } from './server-code';
+import { argumentAt, callsBelowSites, isAmong, sitesOf } from './server-code';
 import { type At, callAt, type Tie, tie } from './tie';
 
 /** A path that makes a call a source, while the trace goes on through it. Only the whole project shows whether it is a library's. */
@@ -60,20 +62,44 @@ const counts = defineFlow<string>('counts in messages', {
 });
 
 export function* messageTies(rooms: Rooms): Iterable<Tie> {
-  const { code, sends } = rooms;
-  for (const { file, e } of sends.flatMap(({ call }) => callAt(code, call) ?? [])) {
+  const { code, sends, entries } = rooms;
+  const messages = sends
+    .flatMap(({ call }) => callAt(code, call) ?? [])
     // `Agent.get(agent, module, function, arguments)` has its data last.
-    const message = e.args[e.module === 'Agent' && e.args.length > 3 ? 3 : 1];
-    if (!message) continue;
-    for (const { at } of counts.into(file, message, code, [everything]).sources)
-      yield tie(at, 'Let the shared process compute this, since a count or monotonic time means something only on the node that made it.');
-    yield* tiesOfValue(code, { file, e: message }, true);
+    .flatMap((call) => argumentAt(call, call.e.module === 'Agent' && call.e.args.length > 3 ? 3 : 1) ?? []);
+  for (const value of [...messages, ...registeredValuesOf(rooms)]) {
+    for (const { at } of counts.into(value.file, value.e, code, [everything]).sources)
+      yield tie(at, 'Use a random id or the system time, since a count or monotonic time means something only on the node that made it.');
+    yield* tiesOfValue(code, value, () => false);
   }
-  for (const value of valuesSentBy(rooms)) yield* tiesOfValue(code, value, false);
+  const isOwnCall = isAmong(callsBelowSites(code, entries));
+  const isJudged = ({ path, range }: Place): boolean => {
+    const file = code.factsAt(path);
+    return sitesOf(file ? exprsAt(file, range).flatMap((e) => (e.kind === 'call' ? { file, e } : [])) : []).some(isOwnCall);
+  };
+  for (const value of valuesSentBy(rooms)) yield* tiesOfValue(code, value, isJudged);
 }
 
-/** The room's own calls of unknown libraries are judged anyway, so `isReceived` limits that check to what its callers send. */
-function* tiesOfValue(code: Code, { file, e }: At, isReceived: boolean): Iterable<Tie> {
+/** A lookup brings a room's value in the registry to any node. */
+function registeredValuesOf({ code, members, registryCalls }: Rooms): readonly At[] {
+  const inNames = members.flatMap(({ name: { at } }) => {
+    const file = code.factsAt(at.path);
+    const name = file && exprsAt(file, at.range).flatMap((e) => tupleItems(e).slice(2))[0];
+    return file && name
+      ? tupleItems(definitionOf(file, name))
+          .slice(2)
+          .map((e) => ({ file, e }))
+      : [];
+  });
+  const given = registryCalls.flatMap((call) => {
+    const { file, e } = (/^(?:register|update_value)$/.test(call.e.name) && argumentAt(call, 2)) || {};
+    return file && e ? (call.e.name === 'register' ? [e] : returnedBy(file, e)).map((value) => ({ file, e: value })) : [];
+  });
+  return [...inNames, ...given];
+}
+
+/** `isJudged` selects the calls of unknown libraries that are judged anyway, as the room's own. */
+function* tiesOfValue(code: Code, { file, e }: At, isJudged: (call: Place) => boolean): Iterable<Tie> {
   for (const { found, at } of parts.into(file, e, code, [everything]).sources) {
     if (found === 'fn')
       yield tie(
@@ -82,7 +108,7 @@ function* tiesOfValue(code: Code, { file, e }: At, isReceived: boolean): Iterabl
       );
     else if (/^(?:Regex|:re|:binary)\./.test(found) && localHandles.test(found))
       yield tie(at, 'Send the source of this pattern and compile it where it is used, since a compiled one may work only on its own node.');
-    else if (localHandles.test(found) || (isReceived && !returnsData(code, found)))
+    else if (localHandles.test(found) || !(returnsData(code, found) || isJudged(at)))
       yield tie(at, `Send plain data if \`${found}\` returns something of its own node, since this goes to a process on another.`);
   }
 }

@@ -1,18 +1,27 @@
 /** Checks that the loser of two simultaneous opens uses the winner's process. Across nodes, that race is the usual case. */
 
-import { type CallSite, callSiteOf, libraryEntryOf, stepAt } from '../../../../analysis/calls/call-graph';
-import { alreadyStartedResult, outcomesAcrossFiles } from '../../../../analysis/solver/outcomes';
+import {
+  type CallSite,
+  callersOfFunction,
+  callSiteOf,
+  callSitesInFunction,
+  libraryEntryOf,
+  stepAt,
+} from '../../../../analysis/calls/call-graph';
+import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf } from '../../../../analysis/solver/outcomes';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
 import { ancestorsOf, firstFound } from '../../../../elixir/facts';
-import { atomOrTagOf, callsBelow, type Expr, hasPart, isAtom } from '../../../../elixir/ir';
+import { atomOrTagOf, callsBelow, type Expr, hasPart, isAtom, tupleItems } from '../../../../elixir/ir';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
+import { isDynamic } from './called-names';
 import { hasGeneratedKeys } from './keys';
 import { lookupsOf, type Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, pathsTo, sitesOf } from './server-code';
+import { startsChild, startsOneOf } from './starts';
 import { type At, callAt, type Tie, tie } from './tie';
 
 /**
@@ -42,6 +51,32 @@ export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
     );
   }
 }
+
+/**
+ * The function that a supervisor calls must pass `:already_started` on. The supervisor would adopt another node's process that it
+ * returns, and would repeat a restart that fails in another way until it exits itself.
+ */
+export function* startFunctionTies({ code, members, starts, childModules }: Rooms): Iterable<Tie> {
+  if (!starts.some(startsChild)) return;
+  const modules = members.map(({ server }) => server.module);
+  const sites = childModules
+    .flatMap((module) => code.functionsOf(module))
+    .filter((fn) => fn.name === 'start_link' || (!fn.behaviour && callersOfFunction(code, fn).length === 0))
+    .flatMap(callSitesInFunction)
+    .filter((site) => stepAt(site).calls.endsWith('.start_link') && (isDynamic(site) || startsOneOf(code, site, modules)));
+  for (const { file, e } of sites.flatMap((site) => callAt(code, site) ?? []))
+    for (const { kind, branch } of outcomesOf(file, e, alreadyStartedResult))
+      if (kind === 'unmatched' || (branch?.body && !resultsOf(branch.body).every(keepsError)))
+        yield tie(
+          { file, e: branch?.pattern ?? e },
+          "Return `{:error, {:already_started, pid}}` unchanged, since the supervisor would adopt another node's process, or exit after failed restarts.",
+        );
+}
+
+const keepsError = (result: Expr): boolean =>
+  result.kind === 'variable' ||
+  isAtom(result, 'ignore') ||
+  (isError(result) && tupleItems(result, 2).some((reason) => reason.kind === 'variable' || atomOrTagOf(reason) === 'already_started'));
 
 /** A server that starts the processes, or a table that lists them, knows only those of its own node. */
 function isBehindCheck(code: Code, site: CallSite, isOfRegistry: (site: CallSite) => boolean): boolean {

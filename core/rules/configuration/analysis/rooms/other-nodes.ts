@@ -1,7 +1,7 @@
 /** Checks that no node acts on a shared room as if it were still its own. */
 
 import { type CallSite, callSiteOf, callSitesInFunction, stepAt } from '../../../../analysis/calls/call-graph';
-import { isInRequest } from '../../../../analysis/servers/server-calls';
+import { isInRequest, requestsReaching } from '../../../../analysis/servers/server-calls';
 import { clauseKeyOf } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
@@ -43,7 +43,7 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
  * Returns the calls from which each node reaches one of `sites` by itself: all but those of a request, of a room, and of code that nothing
  * runs. A sweep over a listing of its own node is right.
  */
-function runByEachNode({ code, entries, registryCalls, supervisorCalls }: Rooms, sites: readonly CallSite[]): readonly CallSite[] {
+function runByEachNode({ code, members, entries, registryCalls, supervisorCalls }: Rooms, sites: readonly CallSite[]): readonly CallSite[] {
   const isOfRoom = isAmong(entries.filter((site) => site.function.behaviour));
   const listings = [...registryCalls, ...supervisorCalls].filter(
     ({ e }) => /^(?:Registry|\w*Supervisor)$/.test(e.module ?? '') && /^(?:select|match|which_children)$/.test(e.name),
@@ -55,9 +55,16 @@ function runByEachNode({ code, entries, registryCalls, supervisorCalls }: Rooms,
     if (/^handle_(?:call|cast)$/.test(name)) return undefined;
     return (behaviour !== undefined && !knownBehaviours.get(behaviour)?.per) || /^(?:|start_link|child_spec)$/.test(name) || undefined;
   };
-  return pathsTo(code, sites, stopAt).flatMap(({ site, end }) => {
-    return end === 'found' || (end === 'uncalled' && isRunByName(code, site.function)) ? site : [];
-  });
+  // The line to change is the last on the way that is neither the room's client nor shared with a request.
+  const isOwnLine = (site: CallSite): boolean =>
+    !members.some(({ server }) => server.module === site.function.module) && requestsReaching(code, [site]).length === 0;
+  return pathsTo(code, sites, stopAt)
+    .filter(({ site, end }) => end === 'found' || (end === 'uncalled' && isRunByName(code, site.function)))
+    .flatMap(({ site, path }) => {
+      const line = path.findLast(isOwnLine) ?? site;
+      // Warnings are off in a module of seeds, so its caller is reported too.
+      return roleOf(line.function.path) === 'production' ? [line] : [line, site];
+    });
 }
 
 /** A server with a local name may be a cache or a lock that kept its own node's copy in order. One that only sets up new rooms is not. */
@@ -110,11 +117,11 @@ function localLocks({ code, senders }: Rooms, mayBeLocal: (site: CallSite) => bo
 function* repliesKeptLocally(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Iterable<Tie> {
   const { code, sends } = rooms;
   const replies = sends.flatMap(({ call }) => (/\.(?:call|get\w*)$/.test(stepAt(call).calls) && callAt(code, call)) || []);
-  for (const { file, by } of finalUsesOf(
+  for (const { file, by, path } of finalUsesOf(
     code,
     replies.map((call) => ({ ...call, path: [] })),
   )) {
-    const site = by?.kind === 'call' ? callSiteOf(file, by) : undefined;
+    const site = by?.kind === 'call' && !path.includes('result') ? callSiteOf(file, by) : undefined;
     if (site && roleOf(file.path) === 'production' && mayBeLocal(site))
       yield {
         ...tie(site, 'Check that this does not keep the reply on one node, where it would miss what other nodes change.'),
@@ -133,8 +140,9 @@ function* localSetUp(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Ite
     if (!call) continue;
     const tellsIfNew = !path.slice(1).some((below) => hidesWhoStarted(code, below));
     const isAboutStart = (each: CallSite): boolean => (isOnPath(each) ? tellsIfNew : callsBelowSites(code, [each]).some(isLookup));
+    const isInput = isAmong(callsBehind(call, [...call.e.args, ...conditionsAround(call)]));
     for (const each of callSitesInFunction(site.function)) {
-      const beside = stepAt(each).clause === stepAt(site).clause && !isOnPath(each) ? callAt(code, each) : undefined;
+      const beside = stepAt(each).clause === stepAt(site).clause && !isOnPath(each) && !isInput(each) ? callAt(code, each) : undefined;
       if (!beside || !(isStart(site) || callsBehind(beside, conditionsAround(beside)).some(isAboutStart))) continue;
       const local = callsBelowSites(code, [each]).find(mayBeLocal);
       if (local)

@@ -3,7 +3,7 @@
 import { callSiteOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { hasClusterRegistryName } from '../../../../analysis/nodes/cluster-registry';
 import { localStateOf } from '../../../../analysis/servers/local-state';
-import { keyOriginsOf, registryStartOf } from '../../../../analysis/servers/process-names';
+import { keyOriginsOf, type NamedServer, registryStartOf } from '../../../../analysis/servers/process-names';
 import { isInRequest, runsRemotely } from '../../../../analysis/servers/server-calls';
 import { serverModules } from '../../../../analysis/servers/servers';
 import { lastPart } from '../../../../analysis/sources/project-sources';
@@ -15,7 +15,7 @@ import { isLocalOnPurpose } from '../../../../lint/local-on-purpose';
 
 import { functionsRunAt } from './called-names';
 import { finalUsesOf } from './holders';
-import type { NamedServer, Rooms } from './rooms';
+import type { Rooms } from './rooms';
 import { argumentAt, callsInFilesWith, isRunByName, pathsTo, productionFilesWith, sitesOf } from './server-code';
 import { atomsAt } from './targets';
 import { type At, keyAt, type Tie, tie } from './tie';

@@ -2,10 +2,8 @@
 
 import { type CallSite, stepAt } from '../../../../analysis/calls/call-graph';
 import { hasClusterRegistryName, namesakeOf } from '../../../../analysis/nodes/cluster-registry';
-import { namesOf, type PlacedName } from '../../../../analysis/servers/process-names';
+import { type NamedServer, namedServersOf } from '../../../../analysis/servers/process-names';
 import { type ServerSend, sendsTo } from '../../../../analysis/servers/server-calls';
-import { type Server, serversIn } from '../../../../analysis/servers/servers';
-import { roleOf } from '../../../../analysis/sources/file-role';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../../analysis/values/data-flow';
 import { type Call, type Capture, calledName } from '../../../../elixir/ir';
@@ -21,14 +19,9 @@ import {
   sitesOf,
   usesOf,
 } from './server-code';
-import { modulesStartedAt, startsChild } from './starts';
+import { modulesStartedAt, startsChild, startsOneOf } from './starts';
 import { atomsAt } from './targets';
 import { type At, callAt, keyAt } from './tie';
-
-export interface NamedServer {
-  readonly server: Server;
-  readonly name: PlacedName;
-}
 
 export interface Rooms {
   readonly code: Code;
@@ -39,6 +32,8 @@ export interface Rooms {
   /** The calls that may start a room: of `start_child`, or of a `start_link` outside a supervisor. */
   readonly starts: readonly CallSite[];
   readonly supervisors: readonly string[];
+  /** The modules that a child specification names to start a room: its own, or one that wraps it. */
+  readonly childModules: readonly string[];
   /** The calls of `Registry` or its namesakes that name the registry, or may. */
   readonly registryCalls: readonly At<Call | Capture>[];
   /** The calls of a supervisor that name one of `supervisors`. */
@@ -55,13 +50,6 @@ export interface Rooms {
   mayBeRegistry(value: At | undefined, path: string): boolean;
 }
 
-/** Returns each name that a server of the project may get. */
-export const namedServersOf = (code: Code): readonly NamedServer[] =>
-  code
-    .gather([/[.:]start(?:_link)?\b|Registry\.register/], serversIn)
-    .filter(({ path }) => roleOf(path) === 'production')
-    .flatMap((server) => namesOf(code, server).map((name) => ({ server, name })));
-
 /** `isShared` selects the rooms. A server that gets its name from the same code as one of them is a room too. */
 export function roomsOf(code: Code, isShared: (named: NamedServer) => boolean): readonly Rooms[] {
   const all = namedServersOf(code);
@@ -75,7 +63,7 @@ export function roomsOf(code: Code, isShared: (named: NamedServer) => boolean): 
 
 function describe(code: Code, registry: string, members: readonly NamedServer[], others: readonly NamedServer[]): Rooms {
   const servers = distinctBy(members, ({ server }) => server.module);
-  const { starts, supervisors } = startsOfRooms(code, servers);
+  const { starts, supervisors, childModules } = startsOfRooms(code, servers);
   const sends = servers.flatMap(({ server, name }) => sendsTo(code, server, name));
   const callersOf = (sites: readonly CallSite[]): readonly CallSite[] => pathsTo(code, sites).map(({ site }) => site);
   const [senders, starters] = [callersOf(sends.map(({ call }) => call)), callersOf(starts)];
@@ -106,6 +94,7 @@ function describe(code: Code, registry: string, members: readonly NamedServer[],
     others,
     starts,
     supervisors,
+    childModules,
     registryCalls,
     supervisorCalls,
     sends,
@@ -127,15 +116,25 @@ function functionsSentAt(code: Code, site: CallSite): readonly CallSite[] {
     .flatMap((each) => callsInFunctionsGivenAt(code, each.site));
 }
 
-function startsOfRooms(code: Code, servers: readonly NamedServer[]): Pick<Rooms, 'starts' | 'supervisors'> {
+function startsOfRooms(code: Code, servers: readonly NamedServer[]): Pick<Rooms, 'starts' | 'supervisors' | 'childModules'> {
   const modules = servers.map(({ server }) => server.module);
   const sites = callsInFilesWith(code, /\bstart(?:_child|_link)?\b/).filter((site) => !hasClusterRegistryName(site.function.module));
   const children = sites.filter(startsChild).map((site) => {
     const call = callAt(code, site);
     return { site, started: modulesStartedAt(code, site), supervisors: atomsAt(code, call && argumentAt(call, 0)) };
   });
-  const known = children.filter(({ started }) => started.some((module) => modules.includes(module)));
-  const direct = sites.filter((site) => isDirectStart(code, site, modules));
+  const starting = sites.filter((site) => !startsChild(site) && startsOneOf(code, site, modules));
+  const isWrapper = (module: string): boolean =>
+    starting.some((site) => site.function.module === module) ||
+    code.functionsNamed(`${module}.child_spec`).some(({ names }) => names.some((name) => modules.includes(name)));
+  const childModules = [
+    ...new Set([
+      ...modules,
+      ...children.flatMap(({ started }) => (started.some((module) => modules.includes(module)) ? started : started.filter(isWrapper))),
+    ]),
+  ];
+  const known = children.filter(({ started }) => started.some((module) => childModules.includes(module)));
+  const direct = starting.filter(({ function: { module, name } }) => !(name === 'start_link' && childModules.includes(module)));
   const isUnseen = known.length + direct.length === 0;
   const named = known.flatMap(({ supervisors }) => supervisors);
   const possible = children.filter(
@@ -144,15 +143,8 @@ function startsOfRooms(code: Code, servers: readonly NamedServer[]): Pick<Rooms,
   return {
     starts: [...[...known, ...possible].map(({ site }) => site), ...direct],
     supervisors: [...known, ...possible].flatMap(({ supervisors }) => supervisors),
+    childModules,
   };
-}
-
-/** Whether the call starts a room outside a supervisor. A child specification with options also counts as a call of `start_link`. */
-function isDirectStart(code: Code, site: CallSite, modules: readonly string[]): boolean {
-  const { module, name } = site.function;
-  if (startsChild(site) || (name === 'start_link' && modules.includes(module))) return false;
-  const isCalled = modules.some((each) => stepAt(site).calls === `${each}.start_link`) && callAt(code, site) !== undefined;
-  return isCalled || modulesStartedAt(code, site).some((each) => modules.includes(each));
 }
 
 /** Adds the callbacks of the servers that `entries` start, since those run on the same node. */

@@ -16,6 +16,10 @@ import { contains } from '../../../../text/positions';
 import { functionsRunAt } from './called-names';
 import { type At, callAt } from './tie';
 
+/** A compiled module of seeds counts, since a node may call it. */
+export const runsOnNodes = (path: string): boolean =>
+  roleOf(path) === 'production' || (roleOf(path) === 'script' && /(?:^|\/)lib\/(?!mix\/).*\.ex$/.test(path));
+
 export const siteKeyOf = ({ function: fn, at }: CallSite): string => `${summaryKeyOf(fn)} ${at}`;
 
 /** Returns a test for whether a call is one of these. */
@@ -29,10 +33,10 @@ export const sitesOf = (calls: readonly At<Call | Capture>[]): readonly CallSite
 
 /** The calls in the production files that contain the word. */
 export const callsInFilesWith = (code: Code, word: string | RegExp): readonly CallSite[] =>
-  code.filesWith([word]).flatMap(({ path, functions }) => (roleOf(path) === 'production' ? functions.flatMap(callSitesInFunction) : []));
+  code.filesWith([word]).flatMap(({ path, functions }) => (runsOnNodes(path) ? functions.flatMap(callSitesInFunction) : []));
 
 export const productionFilesWith = (code: Code, word: string | RegExp): readonly FileFacts[] =>
-  code.filesWith([word]).flatMap(({ path }) => (roleOf(path) === 'production' && code.factsAt(path)) || []);
+  code.filesWith([word]).flatMap(({ path }) => (runsOnNodes(path) && code.factsAt(path)) || []);
 
 /** Returns the calls and captures of the functions in production code, except those of a cluster registry. `word` selects the files. */
 export const usesOf = (code: Code, word: string | RegExp, isWanted: (name: string) => boolean): readonly At<Call | Capture>[] =>
@@ -53,7 +57,7 @@ export const pathsTo = (
 ): readonly CallPath<CallSite>[] =>
   callPathsTo(sites, {
     ...projectCallers(code),
-    stopAt: (site) => (roleOf(site.function.path) === 'production' ? stopAt?.(site) : false),
+    stopAt: (site) => (runsOnNodes(site.function.path) ? stopAt?.(site) : false),
     limits: requestSearchLimits,
   })
     .filter(({ end }) => end !== 'excluded')

@@ -45,3 +45,8 @@ export function modulesStartedAt(code: Code, site: CallSite): readonly string[] 
     .flatMap(({ constant = '' }) => (code.defines(constant) ? constant : []))
     .slice(0, 1);
 }
+
+/** Whether the call starts one of the modules, or calls its `start_link`. A child specification with options is no such call. */
+export const startsOneOf = (code: Code, site: CallSite, modules: readonly string[]): boolean =>
+  (modules.some((each) => stepAt(site).calls === `${each}.start_link`) && callAt(code, site) !== undefined) ||
+  modulesStartedAt(code, site).some((each) => modules.includes(each));

@@ -44,16 +44,18 @@ export function stopsOf(rooms: Rooms): readonly CallSite[] {
   ];
 }
 
+export const trapsExits = (sites: readonly CallSite[]): boolean =>
+  sites
+    .map(stepAt)
+    .some(({ calls, args }) => /^(?:Process\.flag|:erlang\.process_flag)$/.test(calls) && args[0]?.constant === ':trap_exit');
+
 /** The calls with which a process only ends what is its own. */
 const ownCleanUp =
   /^(?:GenServer\.State\.\w+|Process\.(?:info|cancel_timer|demonitor|get)|:timer\.cancel|System\.\w+_time|:telemetry\.\w+|Exception\.\w+)$/;
 
 /** A supervisor stops the younger of two copies when their nodes connect, and one that traps exits then runs `terminate`. */
 export function* terminationTies({ code, entries }: Rooms): Iterable<Tie> {
-  const inside = callsBelowSites(code, entries);
-  const isTrap = (site: CallSite): boolean =>
-    /^(?:Process\.flag|:erlang\.process_flag)$/.test(stepAt(site).calls) && stepAt(site).args[0]?.constant === ':trap_exit';
-  if (!inside.some(isTrap)) return;
+  if (!trapsExits(callsBelowSites(code, entries))) return;
   for (const fn of new Set(entries.map((site) => site.function))) {
     const effects = fn.name === 'terminate' ? callsBelowSites(code, callSitesInFunction(fn)) : [];
     if (effects.some((site) => !ownCleanUp.test(stepAt(site).calls) && functionsRunAt(code, site).length === 0))

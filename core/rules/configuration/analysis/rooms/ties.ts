@@ -5,16 +5,29 @@ import { groupBy } from '../../../../text/collections';
 import { keyTies } from './keys';
 import { localTies } from './local-ties';
 import { messageTies } from './messages';
-import { openRaceTies } from './open-race';
+import { openRaceTies, startFunctionTies } from './open-race';
 import { otherNodeTies } from './other-nodes';
 import { pidTies } from './pids';
 import { registryTies } from './registry-uses';
 import type { Rooms } from './rooms';
 import { terminationTies } from './stops';
 import { keyAt, type Tie } from './tie';
+import { linkTies, watcherTies } from './watchers';
 
 /** If several kinds find one place, the first explains it. */
-const kinds = [registryTies, openRaceTies, pidTies, keyTies, messageTies, localTies, terminationTies, otherNodeTies];
+const kinds = [
+  registryTies,
+  openRaceTies,
+  startFunctionTies,
+  pidTies,
+  keyTies,
+  messageTies,
+  localTies,
+  terminationTies,
+  watcherTies,
+  linkTies,
+  otherNodeTies,
+];
 
 export const isCuredByEdit = ({ cure }: Tie): boolean => cure === 'rename' || cure === 'accept';
 

@@ -1,12 +1,13 @@
 /** Builds the edits that cure a room's ties. */
 
 import type { Code } from '../../../../analysis/summaries/project-code';
-import { exprsAt, type FileFacts, parentOf, textOf } from '../../../../elixir/facts';
+import { exprsAt, type FileFacts, groupBy, parentOf, textOf } from '../../../../elixir/facts';
 import type { Call } from '../../../../elixir/ir';
 import { assignmentCode, doBlock } from '../../../../lint/edits/code';
+import { removeLines } from '../../../../lint/edits/lists';
 import { freshName } from '../../../../lint/edits/names';
 import { type At, callAt, type Tie } from '../../analysis/rooms/tie';
-import { type CodeAt, type Rewrite, rewrite, rewriteText } from './rewrite';
+import { type CodeAt, plainRewrite, type Rewrite, rewrite, rewriteText } from './rewrite';
 
 /** Returns how the file must write the module's name: an alias may hide its first part. */
 export function nameIn(file: FileFacts, module: string): string {
@@ -42,4 +43,26 @@ function acceptWinner(opening: At<Call>): Rewrite {
   const head = { ...parent, range: { start: parent.range.start, end: e.range.end } };
   if (!textOf(file, head.range).startsWith('case')) return rewrite(opening, accepting);
   return rewrite({ file, e: head }, (codeAt) => `${assignmentCode(started, accepting(codeAt))}\n\ncase ${started}`);
+}
+
+/** Removes the imports of the functions whose calls `cures` give a module, since the compiler warns of an unused one. */
+export function unusedImportRewrites(cures: readonly Rewrite[]): readonly Rewrite[] {
+  return [...groupBy(cures, ({ file }) => file.path).values()].flatMap((own) => {
+    const [{ file }] = own;
+    const imported = [...file.calls.values()].flat().filter(({ local }) => local);
+    const isCured = (call: Call): boolean => own.some(({ range }) => range.start === call.callee.start && range.end === call.callee.end);
+    return file.declarations.flatMap(({ keyword, subject, range }) => {
+      const calls = keyword === 'import' ? imported.filter(({ module }) => module === subject) : [];
+      const unused = calls.filter(({ name }) => calls.every((call) => call.name !== name || isCured(call)));
+      if (unused.length === 0) return [];
+      const removal = unused.length === calls.length && removeLines(file.text, range);
+      if (removal) return plainRewrite(file, removal);
+      const isUsed = (item: string): boolean => !unused.some(({ name }) => item.trim().startsWith(`${name}:`));
+      return rewriteText(
+        file,
+        range,
+        textOf(file, range).replace(/(?<=only: \[)[^\]]*/, (items) => items.split(',').filter(isUsed).join(',').trim()),
+      );
+    });
+  });
 }

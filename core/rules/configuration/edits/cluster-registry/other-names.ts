@@ -1,7 +1,7 @@
 /** Changes the names that no node runs: in tests, scripts, types and documentation. A test may compare one with the real name. */
 
 import { defineSearch } from '../../../../analysis/sources/file-queries';
-import { roleOf } from '../../../../analysis/sources/file-role';
+
 import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
 import { type FileFacts, textOf } from '../../../../elixir/facts';
 import { type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
@@ -10,6 +10,7 @@ import type { ProjectFacts } from '../../../../project/project';
 import type { Range } from '../../../../text/positions';
 import { isRegistryName, registryOfName, wordOf } from '../../analysis/rooms/registry-uses';
 import type { Rooms } from '../../analysis/rooms/rooms';
+import { runsOnNodes } from '../../analysis/rooms/server-code';
 import { nameIn } from './cures';
 import { type Rewrite, rewriteText } from './rewrite';
 
@@ -23,7 +24,7 @@ export function otherNameRewrites(project: ProjectFacts, rooms: Rooms, renamed: 
   return allFilesWith(project, ':via').flatMap((file) => {
     const names = file.exprs.filter((e) => tagOf(e) === 'via');
     const moduleRangeOf = (name: Expr) => (tupleItems(name)[1] ?? name).range;
-    const isProduction = roleOf(file.path) === 'production';
+    const isProduction = runsOnNodes(file.path);
     const own = names.filter((e) =>
       isProduction
         ? renamed.some((each) => each.file.path === file.path && each.range.start === moduleRangeOf(e).start)

@@ -15,7 +15,7 @@ import { isReported } from '../../analysis/rooms/registry-uses';
 import { type Rooms, roomsOf } from '../../analysis/rooms/rooms';
 import { placeAt, type Tie } from '../../analysis/rooms/tie';
 import { isCuredByEdit, tiesOf } from '../../analysis/rooms/ties';
-import { cureOf } from './cures';
+import { cureOf, unusedImportRewrites } from './cures';
 import { clusterRegistryFor } from './module';
 import { obstacleInProject, obstacleInRooms } from './no-edit';
 import { otherNameRewrites } from './other-names';
@@ -69,7 +69,7 @@ function suggestionFor(project: ProjectFacts, path: string, all: readonly Rooms[
   const described = all
     .flatMap((rooms) => otherNameRewrites(project, rooms, cures, module.name))
     .filter(({ file }) => module.isVisibleIn(file.path));
-  const edits = withoutOwnPath(path, editsOf([...cures, ...described]));
+  const edits = withoutOwnPath(path, editsOf([...cures, ...unusedImportRewrites(cures), ...described]));
   return withConflicts(
     conflicts,
     suggestFix({ title: 'Register it once in the cluster', caveat: caveatOf(project) }, ...edits, ...module.added),
