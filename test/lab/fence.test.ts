@@ -209,6 +209,10 @@ async function checkDefaultFence(t: TestContext, PATH: string | undefined) {
     const early = `{:ok, peer} = :peer.start_link(%{connection: :standard_io, wait_boot: false})
       :peer.call(peer, :file, :write_file, [Routes.file("early"), ""], 60_000)`;
     assert.equal(await b.eval(early), '{:error, :eacces}');
+    // This one is detached from its port.
+    const detached = `{:ok, peer, _} = :peer.start_link(%{connection: {{127, 0, 0, 1}, 0}, wait_boot: 60_000})
+      :peer.call(peer, :file, :write_file, [Routes.file("detached"), ""], 60_000)`;
+    assert.equal(await b.eval(detached), '{:error, :eacces}');
     met = [];
     const elsewhere = ':peer.start(%{connection: :standard_io, exec: {:os.find_executable(~c"env"), [~c"erl"]}})';
     await b.eval(`try do ${elsewhere} catch _, _ -> nil end`);
