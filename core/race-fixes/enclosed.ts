@@ -56,7 +56,7 @@ export function codeAtLine(scene: RaceProject, path: string, line: number): Expr
   const own = clausesIn(file).find(({ clause, def }) => /^defp?$/.test(def.kind) && clause.range.start < end && start < clause.range.end);
   if (!file || !own) return undefined;
   const positionOf = (e: Expr): number => (e.kind === 'call' ? e.callee : e.range).start;
-  const later = exprsIn(file, own).filter((e) => e.kind !== 'block' && e !== own.clause && positionOf(e) >= start);
+  const later = [...descendants(own.clause)].filter((e) => e.kind !== 'block' && e !== own.clause && positionOf(e) >= start);
   const [first = own.clause.body] = later.toSorted((a, b) => positionOf(a) - positionOf(b) || a.range.end - b.range.end);
   for (const [above, below] of ancestorPairsOf(file, first)) {
     const isCondition = above.kind === 'clause' && parentOf(file, above)?.kind === 'cond';

@@ -62,7 +62,7 @@ export class EditProver {
     return { status: 'unproven', ...verdictsOf(tried, withheld) };
   }
 
-  /** Returns a description of the passing test runs and the conflicts that they reached, or throws a `Rejection` with the reason why the edit is not a fix. */
+  /** Describes the passing test runs and the conflicts that they reached, or throws a `Rejection` that says why the edit is no fix. */
   async #prove({ trial: failed }: Cause, edit: Edit, callers: CallerWatch, probed: ConflictProbes | undefined) {
     const { lab, before } = this;
     const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);

@@ -137,6 +137,7 @@ test('--fix applies the edit from check once the test passes with it on two node
   const { stdout, stderr } = await netsplit(project, ['drill', '--from-tests', '--fix', 'test/plans_test.exs']);
   assert.match(stdout, /test\/plans_test\.exs:4 passes on two nodes/, stdout + stderr);
   assert.match(stdout, /passes this drill and your tests.*\n +1 caller never ran with the edit: `Shop.Admin.reset\/0` \(lib\/admin.ex:2\)/);
+  assert.match(stdout, /Conflict at lib\/plans\.ex:\d+: The other nodes get this change later/);
   assert.match(readFileSync(`${project}/lib/plans.ex`, 'utf8'), /Node\.list/);
 });
 

@@ -18,6 +18,7 @@ import type { BlindSpot, RequestTrace } from './request-trace';
  * - `old amount`: a caller passes the old value itself, such as an amount.
  * - `check`: a check of something else that the request writes. `more checks` is the first of those that are not listed.
  * - `old struct`: like `check`, but of a struct in memory, so that moving the check would not help.
+ * - `filter`: like `check`, but a condition of a query whose rows are then used, and so must be locked too.
  * - `possible check`: a test of stored state, which is not known to be the same.
  * - `write`, `unknown call`: something that may record the request, where no check of it was found.
  */
@@ -26,6 +27,7 @@ export interface RepeatRisk extends Omit<BlindSpot, 'kind'> {
     | BlindSpot['kind']
     | 'limit'
     | 'old amount'
+    | 'filter'
     | 'old struct'
     | 'check'
     | 'more checks'
@@ -92,7 +94,7 @@ export function checksOutside(code: Code, request: RequestTrace, cure: Cure): re
     const isChanged = at.kind === 'field' && (children.includes(field) || rows.some((row) => sameValue(file, row, at)));
     const isRecord = fields.includes(field) || (field === 'updated_at' && !check.isFilter);
     if (!(isRecord && !isCovered) && !(isChanged && !check.isFilter)) return undefined;
-    return cure.sums.includes(field) ? 'limit' : check.isFilter ? 'check' : 'old struct';
+    return cure.sums.includes(field) ? 'limit' : check.isFilter ? 'filter' : 'old struct';
   }
 
   function kindOfCall({ at, value, isFetch }: Check, site: ExprInFile): RepeatRisk['kind'] | undefined {

@@ -26,7 +26,7 @@ export function repeatRisksOf(code: Code, request: RequestTrace, cure: Cure): re
   const checks = checksOutside(code, request, cure);
   const amounts = request.sites.slice(1, maxSites).flatMap(([site, file]) => oldValuesPassedBy(file, site, cure));
   const certain = onePerLine([
-    ...checks.filter(({ kind }) => kind === 'limit' || ((kind === 'check' || kind === 'old struct') && cure.counts)),
+    ...checks.filter(({ kind }) => kind === 'limit' || ((kind === 'check' || kind === 'old struct' || kind === 'filter') && cure.counts)),
     ...amounts,
   ]);
   const [unnamed] = certain.slice(maxNamedChecks);

@@ -15,7 +15,7 @@ import {
   onceFor,
   parentOf,
 } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { calledName, type Expr } from '../../elixir/ir';
 import { once } from '../../incremental/reads';
 import type { Range } from '../../text/positions';
 import { hiddenCallerOf } from '../calls/hidden-callers';
@@ -84,7 +84,13 @@ export function requestAround(
   const effects = once(() => [...effectsOn(true), ...effectsOn(false)]);
   const writesBeside = onceFor((site: ExprInFile) => {
     const start = [true, false].flatMap((isEarly) => invocationsBeside(site, isEarly));
-    return runOf(code, start, ([e]) => skipped.has(e)).effects.filter(({ kind }) => kind !== 'reads');
+    const writes = runOf(code, start, ([e]) => skipped.has(e)).effects.filter(({ kind }) => kind !== 'reads');
+    // A run enters each function once, but each call of `update_order/2` sets its own columns.
+    return writes.flatMap((write) => {
+      const name = calledName(write.via[0]);
+      const others = write.at === write.via || name === '' ? [] : start.filter(([e]) => e !== write.via[0] && calledName(e) === name);
+      return [write, ...others.map((via) => ({ ...write, via }))];
+    });
   });
   const callsFrom = (site: ExprInFile): readonly ExprInFile[] => [
     ...reachedFrom([site], ([e]) => [callees.get(e)].filter((each) => each !== undefined)),

@@ -21,6 +21,7 @@ const messages: Readonly<Record<RepeatRisk['kind'], (name: string, protection: P
   check: (name, protection) => `\`${name}\` is read before ${protection}. Move this check inside, ${twice}`,
   'old struct': (name, protection) =>
     `\`${name}\` is read from a struct that was loaded before ${protection}. Lock and reload that row inside, and check it there, ${twice}`,
+  filter: (name, protection) => `This query picks rows by \`${name}\` before ${protection}. Run it inside, and lock its rows too, ${twice}`,
   'more checks': (name, protection) =>
     `\`${name}\` is read before ${protection}, and further callers have such checks. Move each inside, ${twice}`,
   'possible check': (name, protection) =>

@@ -6,7 +6,10 @@ import path from 'node:path';
 import test from 'node:test';
 import { openEditedProject, savedProjectAt } from '../../../../cli/src/race/candidates';
 import { adviceForFailure, reviseAdvice } from '../../../../cli/src/race/failure-advice';
+import { withCallers } from '../../../../cli/src/race/fix/callers';
+import { transactionScopeOf } from '../../../../cli/src/race/fix/enclosure';
 import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
+import { withholdReasonOf } from '../../../../lab/race/proof/doubts';
 import type { Fix } from '../../../../lab/race/proof/edit';
 import type { RaceFailure } from '../../../../lab/race/result';
 import { buildRaceFixture, candidatesIn, type Race } from '../../../support/race-fixes';
@@ -66,4 +69,26 @@ test("a failure's advice omits candidates that the lab rejected", () => {
   assert.match(adviceAfter({ status: 'unproven', tried, withheld }), /^Review the edit that ends the race/);
   assert.match(adviceAfter({ status: 'unproven', tried, draft: { edit, turn: 0 } }), /^An edit ended the race in a short run/);
   assert.match(adviceAfter({ status: 'cured', tried, by: 0, proof: '' }), /^The edit for another finding/);
+});
+
+test('an edit is withheld until a race reaches the line of its conflict', async (t) => {
+  const root = mkdtempSync(path.join(tmpdir(), 'netsplit-conflict-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  mkdirSync(path.join(root, 'lib'));
+  const files = {
+    'mix.exs': 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n',
+    'lib/counts.ex': counter,
+    'lib/job.ex': 'defmodule Job do\n  def perform(%{args: key}) when key != nil do\n    Counts.bump(key)\n  end\nend\n',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text);
+  const saved = savedProjectAt(root);
+  const { linted, context } = await ((await openEditedProject(saved, new Map())) ?? assert.fail('no project')).lint('lib/counts.ex');
+  const [edit = assert.fail('no edit')] = await withCallers(lintCandidatesAt(linted, [6], context), saved, new Map());
+  assert.match(edit.caveats[0] ?? '', /^Conflict at lib\/job\.ex:2: `perform` runs for a message or a job/);
+
+  const scope = await transactionScopeOf(edit, saved, new Map());
+  const id = scope.conflicts[0]?.id ?? assert.fail('no probe');
+  assert.ok(scope.texts.get('lib/job.ex')?.includes(`do\n    (Elixir.Netsplit.Race.Covered.reach("${id}"); Counts.bump(key))\n`));
+  assert.match(withholdReasonOf(scope, new Set())?.reason ?? '', /^no race reached its conflict at lib\/job\.ex:2\./);
+  assert.equal(withholdReasonOf(scope, new Set([id])), undefined);
 });

@@ -197,7 +197,7 @@ test('a query that picks the rows by what the request changes is a conflict, but
         end
       end`,
     );
-  assertEdit(credit, /lock_row!/, [/^for order.*`state` is read before the lock\. Move/], { 'lib/hook.ex': paying('o.state == "open"') });
+  assertEdit(credit, /lock_row!/, [/^for order.*picks rows by `state`.*lock its rows too/], { 'lib/hook.ex': paying('o.state == "open"') });
   assertEdit(credit, /lock_row!/, [/may record/], { 'lib/hook.ex': paying('o.id == ^id') });
   const fetching = 'def pay(n), do: with({:ok, wallet} <- find(n), do: Shop.Bank.credit(wallet, 5))';
   const find = 'defp find(n), do: {:ok, Shop.Repo.one!(from(w in Shop.Wallet, where: w.id == ^n, order_by: w.balance))}';
