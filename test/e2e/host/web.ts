@@ -38,8 +38,8 @@ const workbenchScript = 'out/vs/code/browser/workbench/workbench.js';
 const codeServerPatches = [
   ['{...JSON.parse(o),remoteAuthority:location.host}', '{...JSON.parse(o)}'],
   [
-    'get userRoamingDataHome(){return ze(P.file(this.userDataPath).with({scheme:J.vscodeRemote}),"User")}',
-    'get userRoamingDataHome(){return P.file("/User").with({scheme:J.vscodeUserData})}',
+    'get userRoamingDataHome(){return rt(L.file(this.userDataPath).with({scheme:se.vscodeRemote}),"User")}',
+    'get userRoamingDataHome(){return L.file("/User").with({scheme:se.vscodeUserData})}',
   ],
 ] as const;
 
