@@ -16,8 +16,14 @@ const libraries: Readonly<Record<string, Record<'room' | 'application', readonly
     application: [['children = [', ':syn.add_node_to_scopes([:rooms])\n    children = [']],
   },
   horde: {
-    room: [['{:via, Registry,', '{:via, Horde.Registry,']],
-    application: [['{Registry,', '{Horde.Registry, members: :auto,']],
+    room: [
+      ['{:via, Registry,', '{:via, Horde.Registry,'],
+      ['case DynamicSupervisor.', 'case Horde.DynamicSupervisor.'],
+    ],
+    application: [
+      ['{Registry,', '{Horde.Registry, members: :auto,'],
+      ['{DynamicSupervisor,', '{Horde.DynamicSupervisor, members: :auto, strategy: :one_for_one,'],
+    ],
   },
 };
 
