@@ -109,7 +109,10 @@ test('a small edit’s caveat is a message after the edit, and is not in the hov
   const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
   await editor.connection.sendRequest('workspace/executeCommand', action?.command);
   assert.deepEqual(await shown, { type: MessageType.Info, message: caveat });
-  await assert.rejects(editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }), /with their arguments/);
+  await assert.rejects(
+    editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }),
+    /with their arguments/,
+  );
 });
 
 test('each suggestion link in a hover has its own line and matches a code action', async (t) => {

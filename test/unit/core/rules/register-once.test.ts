@@ -569,7 +569,8 @@ end
   'a clean-up by a process that the room spawns': [
     {
       init: 'room = self()\n    spawn(fn -> reap(room, id) end)',
-      client: 'defp reap(room, id) do\n    Process.monitor(room)\n    receive do\n      _down -> Redix.command!(:redis, ["DEL", id])\n    end\n  end',
+      client:
+        'defp reap(room, id) do\n    Process.monitor(room)\n    receive do\n      _down -> Redix.command!(:redis, ["DEL", id])\n    end\n  end',
     },
     /^_down.*younger of two/,
   ],
