@@ -95,7 +95,9 @@ test('very deeply nested code breaks neither the findings in other files nor the
     );
     const textOf = (path: string) => facts.find((file) => file.path === path)?.text;
     assert.notEqual(reviewProject({ project, name: 'shop', findings: [], textOf }).parts, undefined);
-    return results.at(-1)?.findings.map((finding) => ({ ...finding, suggestions: finding.suggestions?.() }));
+    return results
+      .at(-1)
+      ?.findings.map((finding) => ({ ...finding, suggestions: finding.suggestions?.(), whyNoEdit: finding.whyNoEdit?.() }));
   };
   const alone = findingsOf([other]);
   assert.notEqual(alone?.length, 0);
