@@ -97,6 +97,11 @@ export interface Triggers {
   readonly pattern?: RegExp | readonly RegExp[];
   /** An extra condition that needs the project. If it returns false, the rule skips the file. Ignored when there is no project. */
   when?(file: UnparsedFile, project: ProjectFacts): boolean;
+  /**
+   * Replaces the other triggers, for a rule whose findings have no word in common. The rule runs on all Elixir files of a project that
+   * meets this condition, and on no other file. Few projects should meet it, since all their files are parsed.
+   */
+  everyFileIf?(project: ProjectFacts): boolean;
 }
 
 /** The view of a file that `Triggers.when` gets, before the file is parsed. */

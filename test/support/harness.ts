@@ -196,9 +196,9 @@ function* defectsOfMetadata(rule: Rule, page: Page, cases: readonly RuleTestCase
   if (page.sections.some(({ title }) => title === 'Why there is no quick fix') && (rule.fixable || rule.hasSuggestions))
     yield 'It has edits, but says why it has none.';
 
-  const { calls = [], words = [], parts = [], manifestWords = [] } = rule.triggers;
+  const { calls = [], words = [], parts = [], manifestWords = [], everyFileIf } = rule.triggers;
   if ((rule.checkProject !== undefined) !== manifestWords.length > 0) yield '`checkProject` and `manifestWords` go together.';
-  if (calls.length + words.length + parts.length + manifestWords.length === 0) yield 'Without triggers it never runs.';
+  if (calls.length + words.length + parts.length + manifestWords.length === 0 && !everyFileIf) yield 'Without triggers it never runs.';
   const call = /^(?::[a-z]\w*|[A-Z]\w*(?:\.[A-Z]\w*)*)\.(?:\*|[a-z_]\w*[?!]?)(?:\/\d+)?$/;
   for (const mfa of calls) if (!call.test(mfa)) yield `The trigger \`${mfa}\` is not a function: \`Module.function/arity\`.`;
   for (const word of [...words, ...manifestWords]) if (!/^\w+[?!]?$/.test(word)) yield `The trigger \`${word}\` is not one word.`;

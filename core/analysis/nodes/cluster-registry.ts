@@ -16,7 +16,8 @@ export const isClusterRegistry = (file: FileFacts, module: ModuleDef | undefined
 const clusterRegistriesIn = (file: FileFacts): readonly { readonly module: string; readonly path: string }[] =>
   file.modules.flatMap((module) => (isClusterRegistry(file, module) ? { module: module.name, path: file.path } : []));
 
-export const clusterRegistriesOf = (code: Code) => code.gather(['whereis_name', 'start_child', 'register_name'], clusterRegistriesIn);
+export const clusterRegistriesOf = (code: Code) =>
+  code.gather(['ClusterRegistry', 'whereis_name', 'start_child', 'register_name'], clusterRegistriesIn);
 
 /** Returns the function that a call of the module stands for, such as `Registry.lookup`. Returns any other name unchanged. */
 export function namesakeOf(calls: string): string {

@@ -16,7 +16,7 @@ export default {
   hasSuggestions: true,
   whyNoEdit: 'Only you can tell whether this is meant for one node, and where its state should be kept if not.',
   readsSummaries: true,
-  triggers: { words: ['defmodule'], when: (_, { code }) => clusterRegistriesOf(code).length > 0 },
+  triggers: { everyFileIf: ({ code }) => clusterRegistriesOf(code).length > 0 },
 
   *check(file, { project }) {
     if (!project) return;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lint } from '../../../../core/lint/linter';
+import { applicableRulesIn, createPrefilter } from '../../../../core/lint/prefilter';
 import type { NoEditReason, Rule } from '../../../../core/lint/rule';
 import remaining from '../../../../core/rules/configuration/room-assumes-one-node';
 import rule from '../../../../core/rules/configuration/state-on-one-node';
@@ -650,4 +651,15 @@ test('the caveat is short, and offers discovery only if nothing connects the nod
   const { caveat } = outcomeOf({});
   assert.match(caveat, /runs once.*is silent.*younger copy.*--kind entity.*--kind cluster/);
   assert.ok(caveat.split(' ').length <= 80, caveat);
+});
+
+test('the rule for the remaining conflicts selects files only in a project with a cluster registry', () => {
+  const selects = (files: Files | undefined): boolean => {
+    const [at, text] = ['lib/words.ex', 'defimpl Words, for: Map do\nend\n'];
+    const { options, sources } = suggestionContextOf({ path: at, project: files ?? base }, text);
+    const triggered = createPrefilter([remaining])(base[path] ?? '');
+    return applicableRulesIn(files && options.context.project, sources.of(at, text), triggered).length > 0;
+  };
+  const namesake = { ...base, 'lib/registry.ex': 'defmodule App.ClusterRegistry do\nend\n' };
+  assert.deepEqual([undefined, base, namesake, outcomeOf({}).after].map(selects), [false, false, false, true]);
 });
