@@ -119,7 +119,7 @@ test('--apply-suggestion writes nothing for an invalid location, choice or flag 
   const mistakes: readonly (readonly [string, RegExp])[] = [
     ['counter.ex:1', /no finding at counter\.ex:1 has a fix or a suggestion\. Lines of this file that have one: \d/],
     ['counter.ex', /`--apply-suggestion counter\.ex`: expected PATH:LINE/],
-    ['counter.ex:6 --choice 3', /has only 1 suggestion/],
+    ['counter.ex:6 --choice 3', /has only 2 suggestions/],
     ['counter.ex:6 --fix', /cannot be combined with `--fix`/],
   ];
   await Promise.all(
