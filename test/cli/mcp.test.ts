@@ -379,13 +379,13 @@ test('verify ends with the next step for its verdict, without accept_unavailable
   }
 });
 
-test('flags in lab messages have tool arguments, except --database-host, --explore-list and --history', () => {
+test('flags in lab messages have tool arguments, except what only the user may allow, --explore-list and --history', () => {
   const left = messagesIn('lab').flatMap(({ file, text }) => {
     const tool = (['verify', 'race'] as const).find((name) => file.includes(name)) ?? 'drill';
     const flags = text.includes(' ') ? (rewordForTool(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
     return flags.filter((flag) => flagsOfCommands[tool]?.includes(flag));
   });
-  assert.deepEqual([...new Set(left)].sort(), ['database-host', 'explore-list', 'history']);
+  assert.deepEqual([...new Set(left)].sort(), ['allow-host', 'allow-program', 'allow-write', 'database-host', 'explore-list', 'history']);
 });
 
 test('explain_rule mentions no CLI command that has an MCP tool', async (t) => {

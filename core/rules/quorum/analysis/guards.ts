@@ -27,6 +27,7 @@ import {
 } from '../../../elixir/facts';
 import { type Call, calledName, children, conditionOf, containsKind, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import type { RelatedPlace } from '../../../lint/rule';
+import { getOrCreate } from '../../../text/collections';
 import { isOneOf } from '../../../text/one-of';
 import type { Place } from '../../../text/positions';
 import { callsKnownLibrary, isLeaderName, leadershipClaimsIn } from './claims';
@@ -222,14 +223,19 @@ export const guardOfValue = (scope: GuardScope, value: Expr): RelatedPlace | und
   guardOnEveryPath(value, (e) => usesOf(scope.file, e), guardOfUseIn(scope));
 
 /** Memoized, because the results of all clauses of a function have the same uses. */
-const guardOfUseIn = onceFor((scope: GuardScope) =>
-  onceFor(
+const guardOfUseIn = onceFor((scope: GuardScope) => {
+  // All unguarded expressions of a function have the same callers, so those are walked once.
+  const byFunction = new Map<unknown, { readonly guard: RelatedPlace | undefined }>();
+  const guardOfCallers = (e: Expr): RelatedPlace | undefined =>
+    getOrCreate(byFunction, sameFileCallers(scope.file).key(e), () => ({ guard: guardOfStep(scope, e) })).guard;
+  return onceFor(
     (e: Expr): RelatedPlace | undefined =>
       guardOf(scope, e, []) ??
-      guardOfStep(scope, e) ??
+      guardOf(scope, e, runsSelector) ??
+      guardOfCallers(e) ??
       firstFound(branchesDecidedBy(scope.file, e), (branch) => guardOf(scope, branch, doesWorkSelector)),
-  ),
-);
+  );
+});
 
 function branchesDecidedBy(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);
