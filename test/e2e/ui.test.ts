@@ -170,7 +170,7 @@ step("distributed calls get an extra scope on top of another extension's grammar
   await workbench.line('[node() | Node.list()]').getByText('Node', { exact: true }).click();
   await workbench.run('Developer: Inspect Editor Tokens and Scopes');
   const inspector = workbench.page.locator('.token-inspect-widget');
-  await inspector.filter({ hasText: 'support.class.distributed.elixir' }).filter({ hasText: 'entity.name.type.class.elixir' }).waitFor();
+  await inspector.filter({ hasText: 'support.class.distributed.elixir' }).filter({ hasText: 'entity.name.type.module.elixir' }).waitFor();
   assert.equal(await inspector.getByText('semantic token type').count(), 0);
   await workbench.picture('scopes');
   await workbench.page.keyboard.press('Escape');
