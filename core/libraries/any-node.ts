@@ -60,6 +60,21 @@ export const localCounts = anyOf(
   'Agent.get_and_update|Registry.count*|(Dynamic)?Supervisor.count_children|:erlang.pid_to_list',
 );
 
+/** What a node may read at its boot and expect the other nodes to read too. */
+export const bootInputs = anyOf(
+  '(Application|System).(get|fetch|compile)_env*|Application.spec|(Config|Dotenvy).*|File.(read|stream|ls|exists|dir)*|:file.consult',
+  ':ets.(lookup|match|select|tab2list)*|:persistent_term.get',
+);
+
+const freshResults = anyOf(
+  ':rand.*|:crypto.(*rand*|generate_key)|Enum.(random|shuffle|take_random)|(Bcrypt|Argon2).*',
+  '*.(utc_now|utc_today|local_now|now!?|today)|(System|:erlang|:os).(*_time|timestamp|unique_integer)|:calendar.(local|universal)_time|:timer.tc',
+  '(Kernel|:erlang).(self|node|make_ref|spawn*)|(Node|Process).*|Task.(Supervisor.)?start*',
+);
+
+/** Whether each call has a result of its own: a random value, a time, or the identity of a node or process. */
+export const isFreshResult = (calls: string): boolean => freshResults.test(calls) || idFunctions.test(calls);
+
 /** The listings of all nodes that show a change of their own node at once, and that of another node later. */
 export const laggingCalls = /(?:Presence|Tracker)\.(?:list|get_by_key)$|^:pg\.get_members$/;
 

@@ -167,6 +167,23 @@ const watching = (cleanUp: string) => ({
 });
 const ownStart = 'GenServer.start_link(__MODULE__, id, name: via(id))';
 const startingWith = (body: string) => ({ [`, do: ${ownStart}`]: ` do\n    ${body.replace('START', ownStart)}\n  end` });
+const registering = (body: string, client = '') => ({
+  [opening]: start,
+  ', name: via(id))': ')',
+  '{:ok, [id]}': body.replace('REGISTER', 'Registry.register(Rooms, id, nil)'),
+  client,
+});
+const ifTaken = (clause: string) => registering(`case REGISTER do\n      {:ok, _} -> {:ok, [id]}\n      ${clause}\n    end`);
+const secret = (value: string) => ({
+  boot: 'Secret.set_up()',
+  server: ':persistent_term.get(:secret)',
+  'lib/secret.ex': `defmodule Secret do\n  def set_up, do: :persistent_term.put(:secret, ${value})\nend\n`,
+});
+const atRuntime = (settings: string) => ({
+  server: 'Application.fetch_env!(:app, :secret)',
+  'config/runtime.exs': `import Config\nconfig :app, ${settings}\n`,
+});
+const linking = 'id |> Room.open() |> elem(1) |> Process.link()';
 const traps = 'Process.flag(:trap_exit, true)';
 const announcing = 'def terminate(_reason, [id | _]), do: Phoenix.PubSub.broadcast(PubSub, id, :closed)';
 const saving = (body: string) => ({
@@ -303,6 +320,26 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
   'a start_link that passes the error on': [
     startingWith('case START do\n      {:ok, pid} -> {:ok, pid}\n      {:error, reason} -> {:error, reason}\n    end'),
   ],
+  'an init that stops with the reason': [ifTaken('{:error, reason} -> {:stop, reason}')],
+  'an init that repeats the error': [
+    { ...ifTaken('{:error, {:already_registered, pid}} -> {:stop, {:already_started, pid}}'), [opening]: opening },
+    accepting,
+  ],
+  'an init that ignores a taken key': [ifTaken('{:error, _} -> :ignore')],
+  'an init that registers in a helper': [
+    registering(
+      'with {:ok, _} <- claim(id), do: {:ok, [id]}, else: ({:error, reason} -> {:stop, reason})',
+      'defp claim(id), do: Registry.register(Rooms, id, nil)',
+    ),
+  ],
+  "a caller's link to a room that traps exits": [{ init: traps, mount: linking }],
+  "a caller's link to its own process": [{ mount: 'Process.link(spawn(fn -> :ok end))' }],
+  'an unrelated link': [{ 'lib/pids.ex': 'defmodule Pids do\n  def follow(pid), do: Process.link(pid)\nend\n' }],
+  'a secret that each node derives from a setting': [secret(':crypto.hash(:sha256, System.fetch_env!("SECRET"))')],
+  'a table that each node fills from a file': [
+    { server: ':ets.lookup(:words, user)', boot: 'for word <- File.stream!("words"), do: :ets.insert(:words, {String.trim(word)})' },
+  ],
+  'a setting beside a random one': [atRuntime('secret: System.get_env("SECRET") || raise("none"), id: :rand.uniform(9)')],
   'a link in a room that traps exits': [{ init: traps, server: 'Process.link(user)' }],
   'a room that announces the exit of a user': [
     {
@@ -538,10 +575,7 @@ end
     },
     /def nudge.*each node/,
   ],
-  'an ignored result of register': [
-    { ', name: via(id))': ')', init: 'Registry.register(Rooms, id, nil)' },
-    /^Registry\.register.*already_registered/,
-  ],
+  'an ignored result of register': [registering('REGISTER\n    {:ok, [id]}'), /^Registry\.register.*already_registered/],
   'a start_link that adopts a running process': [
     {
       'do: GenServer.start_link(__MODULE__, id, name: via(id))':
@@ -549,7 +583,10 @@ end
     },
     /def start_link.*adopt/,
   ],
-  'a handle as the value of the name': [{ '{Rooms, id}}': '{Rooms, id, :counters.new(1, [])}}' }, /defp via.*`:counters\.new`/],
+  'a handle as the value of the name': [
+    { '{Rooms, id}}': '{Rooms, id, :counters.new(1, [])}}' },
+    /defp via.*Register plain data.*`:counters\.new`/,
+  ],
   'a function as a new value': [
     { server: 'Registry.update_value(Rooms, user, fn _ -> fn -> users end end)' },
     /update_value.*this function/,
@@ -576,6 +613,58 @@ end
     /^_down.*younger of two/,
   ],
   'a link to a caller': [{ server: 'Process.link(user)' }, /^Process\.link.*trap exits/],
+  "a caller's link to the room": [{ mount: linking }, /Process\.link.*in place of this link/],
+  'a link by a server that gets the pid': [
+    {
+      mount: 'GenServer.cast(Helper, {:watch, elem(Room.open(id), 1)})',
+      'lib/helper.ex': helper('def handle_cast({:watch, pid}, _), do: {:noreply, :erlang.link(pid)}'),
+    },
+    /:erlang\.link.*in place of this link/,
+  ],
+  'a link in a room whose helper traps exits': [
+    {
+      server: 'GenServer.start_link(Helper, user)\n    Process.link(user)',
+      'lib/helper.ex': `defmodule Helper do\n  use GenServer\n  def init(_), do: {:ok, ${traps}}\nend\n`,
+    },
+    /^Process\.link.*trap exits/,
+  ],
+  'an init that stops with another reason': [ifTaken('{:error, {:already_registered, _}} -> {:stop, :duplicate}'), /:duplicate.*`init`/],
+  'an init that wraps the error': [ifTaken('error -> {:stop, error}'), /^error.*`init`/],
+  'an init that raises the error': [ifTaken('{:error, reason} -> raise inspect(reason)'), /raise.*`init`/],
+  'an init that goes on without the key': [ifTaken('{:error, _} -> {:ok, []}'), /^\{:error, _\}.*`init`/],
+  'a lookup before the start of a room that registers itself': [
+    { ...ifTaken('{:error, reason} -> {:stop, reason}'), [opening]: opening },
+    /start_child.*Handle `\{:error, \{:already_registered/,
+  ],
+  'a registration after init': [
+    registering(
+      '{:ok, [id], {:continue, id}}',
+      'def handle_continue(id, users), do: with({:error, reason} <- Registry.register(Rooms, id, nil), do: {:stop, reason, users})',
+    ),
+    /def handle_continue.*`init`/,
+  ],
+  'a start_link that wraps the error': [
+    startingWith('case START do\n      {:ok, pid} -> {:ok, pid}\n      error -> {:error, error}\n    end'),
+    /^error.*unchanged/,
+  ],
+  "a start_link that asserts its helper's success": [
+    { ...startingWith('{:ok, _} = launch(id)'), client: `defp launch(id), do: ${ownStart}` },
+    /= launch.*unchanged/,
+  ],
+  'a secret that each node draws at boot': [secret('Base.encode64(:crypto.strong_rand_bytes(32))'), /^:persistent_term\.get.*strong_rand/],
+  "a library's value from the boot": [secret('%{key: Keys.generate()}'), /^:persistent_term\.get.*`Keys\.generate`/],
+  'a table with the time of the boot': [
+    { server: ':ets.lookup(:epoch, :at)', boot: ':ets.insert(:epoch, {:at, DateTime.utc_now()})' },
+    /^:ets\.lookup.*utc_now/,
+  ],
+  "a setting with the node's name": [
+    { server: 'Application.get_env(:app, :salt)', boot: 'Application.put_env(:app, :salt, "salt-#{node()}")' },
+    /^Application\.get_env.*node` at boot/,
+  ],
+  'a random default in the runtime configuration': [
+    atRuntime('secret: System.get_env("SECRET") || Ecto.UUID.generate()'),
+    /^Application\.fetch_env.*UUID/,
+  ],
   'an old OTP': [{ '.tool-versions': 'erlang 24.3\n' }, /erlang.*OTP 25/],
 };
 

@@ -67,10 +67,11 @@ export function* messageTies(rooms: Rooms): Iterable<Tie> {
     .flatMap(({ call }) => callAt(code, call) ?? [])
     // `Agent.get(agent, module, function, arguments)` has its data last.
     .flatMap((call) => argumentAt(call, call.e.module === 'Agent' && call.e.args.length > 3 ? 3 : 1) ?? []);
-  for (const value of [...messages, ...registeredValuesOf(rooms)]) {
+  const registered = registeredValuesOf(rooms);
+  for (const value of [...messages, ...registered]) {
     for (const { at } of counts.into(value.file, value.e, code, [everything]).sources)
       yield tie(at, 'Use a random id or the system time, since a count or monotonic time means something only on the node that made it.');
-    yield* tiesOfValue(code, value, () => false);
+    yield* tiesOfValue(code, value, () => false, registered.includes(value));
   }
   const isOwnCall = isAmong(callsBelowSites(code, entries));
   const isJudged = ({ path, range }: Place): boolean => {
@@ -99,17 +100,21 @@ function registeredValuesOf({ code, members, registryCalls }: Rooms): readonly A
 }
 
 /** `isJudged` selects the calls of unknown libraries that are judged anyway, as the room's own. */
-function* tiesOfValue(code: Code, { file, e }: At, isJudged: (call: Place) => boolean): Iterable<Tie> {
+function* tiesOfValue(code: Code, { file, e }: At, isJudged: (call: Place) => boolean, isRegistered = false): Iterable<Tie> {
+  const [verb, way] = isRegistered ? ['Register', 'a lookup brings this to any node'] : ['Send', 'this goes to a process on another'];
   for (const { found, at } of parts.into(file, e, code, [everything]).sources) {
     if (found === 'fn')
       yield tie(
         at,
-        'Send data or `&Module.function/1` in place of this function, which fails on a node with another version of its module.',
+        `${verb} data or \`&Module.function/1\` in place of this function, which fails on a node with another version of its module.`,
       );
     else if (/^(?:Regex|:re|:binary)\./.test(found) && localHandles.test(found))
-      yield tie(at, 'Send the source of this pattern and compile it where it is used, since a compiled one may work only on its own node.');
+      yield tie(
+        at,
+        `${verb} the source of this pattern and compile it where it is used, since a compiled one may work only on its own node.`,
+      );
     else if (localHandles.test(found) || !(returnsData(code, found) || isJudged(at)))
-      yield tie(at, `Send plain data if \`${found}\` returns something of its own node, since this goes to a process on another.`);
+      yield tie(at, `${verb} plain data if \`${found}\` returns something of its own node, since ${way}.`);
   }
 }
 

@@ -1,27 +1,19 @@
 /** Checks that the loser of two simultaneous opens uses the winner's process. Across nodes, that race is the usual case. */
 
-import {
-  type CallSite,
-  callersOfFunction,
-  callSiteOf,
-  callSitesInFunction,
-  libraryEntryOf,
-  stepAt,
-} from '../../../../analysis/calls/call-graph';
-import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf } from '../../../../analysis/solver/outcomes';
+import { type CallSite, callSiteOf, libraryEntryOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { outcomesAcrossFiles } from '../../../../analysis/solver/outcomes';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
 import { ancestorsOf, firstFound } from '../../../../elixir/facts';
-import { atomOrTagOf, callsBelow, type Expr, hasPart, isAtom, tupleItems } from '../../../../elixir/ir';
+import { atomOrTagOf, callsBelow, type Expr, hasPart, isAtom } from '../../../../elixir/ir';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
-import { isDynamic } from './called-names';
 import { hasGeneratedKeys } from './keys';
 import { lookupsOf, type Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, pathsTo, sitesOf } from './server-code';
-import { startsChild, startsOneOf } from './starts';
+import { takenTagOf } from './taken-keys';
 import { type At, callAt, type Tie, tie } from './tie';
 
 /**
@@ -31,13 +23,14 @@ import { type At, callAt, type Tie, tie } from './tie';
 export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
   const { code, members, starts } = rooms;
   if (members.every((member) => hasGeneratedKeys(code, member))) return;
+  const tag = takenTagOf(rooms);
   const isLookup = isAmong(sitesOf(lookupsOf(rooms)));
   for (const { site, path, end } of pathsTo(code, starts, (each) => isBehindCheck(code, each, isLookup) || undefined)) {
     const [opening, ...below] = end === 'found' ? path.map((each) => callAt(code, each)) : [];
     if (!opening) continue;
     const isPassedOn = below.every((each) => each && usesOfValue(each.file, each.e).every(({ kind }) => kind === 'returned'));
     const { file, e } = (isPassedOn ? undefined : below.at(-1)) ?? opening;
-    const outcomes = outcomesAcrossFiles(code, file, e, alreadyStartedResult).map(({ kind }) => kind);
+    const outcomes = outcomesAcrossFiles(code, file, e, { shape: ['error', [tag, undefined]], tag }).map(({ kind }) => kind);
     const branches = branchesAt(opening);
     const isForStarter = branches && (namesStarter(branches.own, branches.otherResults) || doesMoreAfter(opening, branches.own));
     const isIgnored = outcomes.length === 0 && !isForStarter;
@@ -46,37 +39,11 @@ export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
     const isSameForBoth = branches?.otherResults.every(isSuccess) && !isForStarter && isPassedOn;
     yield tie(
       site,
-      'Handle `{:error, {:already_started, pid}}` here, since another node may start the process first.',
-      isSameForBoth ? 'accept' : undefined,
+      `Handle \`{:error, {:${tag}, pid}}\` here, since another node may start the process first.`,
+      isSameForBoth && tag === 'already_started' ? 'accept' : undefined,
     );
   }
 }
-
-/**
- * The function that a supervisor calls must pass `:already_started` on. The supervisor would adopt another node's process that it
- * returns, and would repeat a restart that fails in another way until it exits itself.
- */
-export function* startFunctionTies({ code, members, starts, childModules }: Rooms): Iterable<Tie> {
-  if (!starts.some(startsChild)) return;
-  const modules = members.map(({ server }) => server.module);
-  const sites = childModules
-    .flatMap((module) => code.functionsOf(module))
-    .filter((fn) => fn.name === 'start_link' || (!fn.behaviour && callersOfFunction(code, fn).length === 0))
-    .flatMap(callSitesInFunction)
-    .filter((site) => stepAt(site).calls.endsWith('.start_link') && (isDynamic(site) || startsOneOf(code, site, modules)));
-  for (const { file, e } of sites.flatMap((site) => callAt(code, site) ?? []))
-    for (const { kind, branch } of outcomesOf(file, e, alreadyStartedResult))
-      if (kind === 'unmatched' || (branch?.body && !resultsOf(branch.body).every(keepsError)))
-        yield tie(
-          { file, e: branch?.pattern ?? e },
-          "Return `{:error, {:already_started, pid}}` unchanged, since the supervisor would adopt another node's process, or exit after failed restarts.",
-        );
-}
-
-const keepsError = (result: Expr): boolean =>
-  result.kind === 'variable' ||
-  isAtom(result, 'ignore') ||
-  (isError(result) && tupleItems(result, 2).some((reason) => reason.kind === 'variable' || atomOrTagOf(reason) === 'already_started'));
 
 /** A server that starts the processes, or a table that lists them, knows only those of its own node. */
 function isBehindCheck(code: Code, site: CallSite, isOfRegistry: (site: CallSite) => boolean): boolean {

@@ -8,7 +8,6 @@ import type { Code } from '../../../../analysis/summaries/project-code';
 import type { Summary } from '../../../../analysis/summaries/summary';
 import { conditionsOf } from '../../../../analysis/values/control-dependence';
 import { dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
-import { isDiscarded, patternsMatching } from '../../../../analysis/values/result-branches';
 import { ancestorPairsOf, functionClauseOf } from '../../../../elixir/facts';
 import { containsAtom, type Expr, hasPart } from '../../../../elixir/ir';
 import { laggingCalls, pageCalls } from '../../../../libraries/any-node';
@@ -28,7 +27,10 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
     ![pageCalls, laggingCalls].some((calls) => calls.test(stepAt(site).calls)) && !worksOnAnyNode(site);
   const stops = stopsOf(rooms);
   for (const site of runByEachNode(rooms, rooms.starts))
-    yield tie(site, 'Start this on demand or accept `:already_started` here, since each node runs this start and only one gets the key.');
+    yield tie(
+      site,
+      'Start this on demand, since each node runs this start, only one gets the key, and the others do not take over when that node stops.',
+    );
   for (const site of runByEachNode(rooms, [...rooms.sends.flatMap(({ site, changesState }) => (changesState ? site : [])), ...stops]))
     yield tie(site, 'Move this into the shared process or run it on one node, since each node would change or stop the same process.');
   yield* serversBetween(rooms, stops);
@@ -36,7 +38,6 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
   yield* localLocks(rooms, mayBeLocal);
   yield* repliesKeptLocally(rooms, mayBeLocal);
   yield* localSetUp(rooms, mayBeLocal);
-  yield* ignoredRegistrations(rooms);
 }
 
 /**
@@ -164,13 +165,4 @@ function hidesWhoStarted(code: Code, site: CallSite): boolean {
   const isMark = (e: Expr): boolean => e.kind === 'atom' && !isOneOf(e.value, 'ok', 'error', 'nil');
   const results = resultsOf(clause.body).filter((result) => result.kind !== 'call');
   return findsRunning && !results.some((result) => hasPart(result, isMark));
-}
-
-/** A room that registers itself must stop if its key is taken, and say why, or else its supervisor repeats the restart. */
-function* ignoredRegistrations({ registryCalls, members }: Rooms): Iterable<Tie> {
-  for (const { file, e } of registryCalls) {
-    const isOfRoom = e.kind === 'call' && members.some(({ server }) => server.path === file.path && server.range.start === e.callee.start);
-    if (isOfRoom && (isDiscarded(file, e) || !patternsMatching(file, e).some((pattern) => containsAtom(pattern, 'error'))))
-      yield tie({ file, e }, 'Return `{:stop, {:already_registered, pid}}` if the key is taken, since another node may have it.');
-  }
 }

@@ -24,7 +24,7 @@ const localPidArguments: ReadonlyMap<string, number> = new Map([
 ]);
 
 const anyPidFunctions =
-  /^(?:Process\.(?:send|monitor|link|unlink|exit)|:erlang\.monitor|:timer\.send_\w+|:(?:sys|e?rpc|pg)\.\w+|\w*Supervisor\.terminate_child|Registry\.(?:keys|values)|.*\bassign)$/;
+  /^(?:Process\.(?:send|monitor|link|unlink|exit)|:erlang\.(?:monitor|link|unlink)|:timer\.send_\w+|:(?:sys|e?rpc|pg)\.\w+|\w*Supervisor\.terminate_child|Registry\.(?:keys|values)|.*\bassign)$/;
 
 export function* pidTies(rooms: Rooms): Iterable<Tie> {
   const { code } = rooms;
@@ -87,7 +87,7 @@ const pidOrigins = defineFlow<'local' | 'any'>('nodes of pids', {
   crosses: ['result', 'caller', 'argument'],
 });
 
-function hasLocalPid({ code }: Rooms, { file, e }: At<Call | Capture>): boolean {
+export function hasLocalPid({ code }: Rooms, { file, e }: At<Call | Capture>): boolean {
   const pid = e.kind === 'call' ? e.args[localPidArguments.get(calledName(e)) ?? 0] : listGivenTo(file, e);
   if (!pid) return false;
   if (checksNodeOfPid(file, pid)) return true;

@@ -203,7 +203,7 @@ function* otherReaders({ code, registry }: Rooms): Iterable<Tie> {
   if (start && 'listeners' in (stepAt(start).args[0]?.options ?? {}))
     yield tie(start, "Tell the other nodes what this registry's listeners learn, since they hear only of the processes of their own node.");
   for (const site of callsInFilesWith(code, ':global.registered_names'))
-    if (stepAt(site).calls === ':global.registered_names' && !hasClusterRegistryName(site.function.module))
+    if (stepAt(site).calls === ':global.registered_names')
       yield tie(site, "Leave out the cluster registry's names here: each key has one of the form `{module, {registry, key}}`.");
   for (const file of productionFilesWith(code, wordOf(registry)))
     for (const e of file.exprs) {

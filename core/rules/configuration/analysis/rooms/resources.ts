@@ -4,6 +4,7 @@ import { type CallSite, callSitesInFunction, stepAt } from '../../../../analysis
 import { startsOf } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { splitName } from '../../../../libraries/functions';
+import { ownInputOf, runtimeSettingsOf } from './boot-values';
 import { sendsMonotonicTime } from './messages';
 import { isNear, type Rooms } from './rooms';
 import { argumentAt, callsInFilesWith, pathsTo } from './server-code';
@@ -18,7 +19,7 @@ interface LocalResource {
   readonly name?: number;
   /** Set if it matters only if the room sends a reading, and only for code that deals with the room. */
   readonly isClock?: true;
-  /** Set if the other calls fill what the room reads. Each node may do that at its boot. */
+  /** Set if the other calls fill what the room reads. Each node may do that at its boot, with the same values. */
   readonly isFilled?: true;
   /** What to do at the other call. */
   readonly advice: string;
@@ -107,9 +108,19 @@ export function* resourceTies(rooms: Rooms, sites: readonly CallSite[], { inside
       // Most tables belong to other code.
       return (!resource.isClock && !calls.startsWith(':ets.')) || isNear(rooms, use);
     };
-    for (const use of callsInFilesWith(code, resource.other))
-      if (resource.other.test(stepAt(use).calls) && mayBeSame(use) && !isOwn(use) && !(resource.isFilled && isAtBoot(code, use)))
-        yield tie(use, resource.advice);
+    const stored = calls.startsWith('Application.') ? [...runtimeSettingsOf(code, names)] : [];
+    for (const use of callsInFilesWith(code, resource.other)) {
+      if (!resource.other.test(stepAt(use).calls) || !mayBeSame(use) || isOwn(use)) continue;
+      const fill = resource.isFilled && isAtBoot(code, use) ? callAt(code, use) : undefined;
+      if (fill) stored.push(...fill.e.args.slice(fill.e.module === ':ets' ? 1 : 0).map((e) => ({ file: fill.file, e })));
+      else yield tie(use, resource.advice);
+    }
+    const input = ownInputOf(code, stored);
+    if (input)
+      yield {
+        ...tie(site, `Give all nodes the same value for this, since each computes its own from \`${input}\` at boot.`),
+        cause: `${input} ${names}`,
+      };
   }
   yield* callerNames(code, inside);
   yield* foreignTimers(rooms, inside, isOwn);

@@ -1,7 +1,7 @@
 /** Describes the rooms of one registry: the servers that run once in the cluster, or will after the edit, and the code around them. */
 
 import { type CallSite, stepAt } from '../../../../analysis/calls/call-graph';
-import { hasClusterRegistryName, namesakeOf } from '../../../../analysis/nodes/cluster-registry';
+import { namesakeOf } from '../../../../analysis/nodes/cluster-registry';
 import { type NamedServer, namedServersOf } from '../../../../analysis/servers/process-names';
 import { type ServerSend, sendsTo } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
@@ -118,7 +118,7 @@ function functionsSentAt(code: Code, site: CallSite): readonly CallSite[] {
 
 function startsOfRooms(code: Code, servers: readonly NamedServer[]): Pick<Rooms, 'starts' | 'supervisors' | 'childModules'> {
   const modules = servers.map(({ server }) => server.module);
-  const sites = callsInFilesWith(code, /\bstart(?:_child|_link)?\b/).filter((site) => !hasClusterRegistryName(site.function.module));
+  const sites = callsInFilesWith(code, /\bstart(?:_child|_link)?\b/);
   const children = sites.filter(startsChild).map((site) => {
     const call = callAt(code, site);
     return { site, started: modulesStartedAt(code, site), supervisors: atomsAt(code, call && argumentAt(call, 0)) };

@@ -1,7 +1,7 @@
 /** Walks the project's calls, down from a process and up to its callers. */
 
 import { type CallSite, callSiteOf, callSitesInFunction, placeOf, stepAt, summaryKeyOf } from '../../../../analysis/calls/call-graph';
-import { isClusterRegistry } from '../../../../analysis/nodes/cluster-registry';
+import { hasClusterRegistryName, isClusterRegistry } from '../../../../analysis/nodes/cluster-registry';
 import { requestSearchLimits } from '../../../../analysis/servers/server-calls';
 import { type CallPath, callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
@@ -31,9 +31,12 @@ export function isAmong(sites: readonly CallSite[]): (site: CallSite) => boolean
 export const sitesOf = (calls: readonly At<Call | Capture>[]): readonly CallSite[] =>
   calls.flatMap(({ file, e }) => callSiteOf(file, e) ?? []);
 
-/** The calls in the production files that contain the word. */
+/** The calls in the production files that contain the word, except those of a cluster registry. */
 export const callsInFilesWith = (code: Code, word: string | RegExp): readonly CallSite[] =>
-  code.filesWith([word]).flatMap(({ path, functions }) => (runsOnNodes(path) ? functions.flatMap(callSitesInFunction) : []));
+  code
+    .filesWith([word])
+    .flatMap(({ path, functions }) => (runsOnNodes(path) ? functions : []))
+    .flatMap((fn) => (hasClusterRegistryName(fn.module) ? [] : callSitesInFunction(fn)));
 
 export const productionFilesWith = (code: Code, word: string | RegExp): readonly FileFacts[] =>
   code.filesWith([word]).flatMap(({ path }) => (runsOnNodes(path) && code.factsAt(path)) || []);

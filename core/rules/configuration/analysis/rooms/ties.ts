@@ -5,12 +5,13 @@ import { groupBy } from '../../../../text/collections';
 import { keyTies } from './keys';
 import { localTies } from './local-ties';
 import { messageTies } from './messages';
-import { openRaceTies, startFunctionTies } from './open-race';
+import { openRaceTies } from './open-race';
 import { otherNodeTies } from './other-nodes';
 import { pidTies } from './pids';
 import { registryTies } from './registry-uses';
 import type { Rooms } from './rooms';
 import { terminationTies } from './stops';
+import { takenKeyTies } from './taken-keys';
 import { keyAt, type Tie } from './tie';
 import { linkTies, watcherTies } from './watchers';
 
@@ -18,7 +19,7 @@ import { linkTies, watcherTies } from './watchers';
 const kinds = [
   registryTies,
   openRaceTies,
-  startFunctionTies,
+  takenKeyTies,
   pidTies,
   keyTies,
   messageTies,

@@ -8,8 +8,9 @@ import { functionClauseOf, moduleOf } from '../../../../elixir/facts';
 import { calledName, containsKind } from '../../../../elixir/ir';
 import { pageCalls } from '../../../../libraries/any-node';
 import { functionsRunAt } from './called-names';
+import { hasLocalPid } from './pids';
 import { isNear, type Rooms } from './rooms';
-import { argumentAt, callsBelowSites, isAmong, sitesOf, usesOf } from './server-code';
+import { argumentAt, callsBelowSites, callsInCallbacks, isAmong, sitesOf, usesOf } from './server-code';
 import { trapsExits } from './stops';
 import { type At, type Tie, tie } from './tie';
 
@@ -60,12 +61,20 @@ export function* watcherTies(rooms: Rooms): Iterable<Tie> {
   }
 }
 
-/** A link to a process of another node also breaks when that node stops, or is cut off. */
-export function linkTies({ code, entries }: Rooms): readonly Tie[] {
-  const inside = callsBelowSites(code, entries);
-  return (trapsExits(inside) ? [] : inside)
-    .filter((site) => stepAt(site).calls === 'Process.link')
-    .map((site) =>
-      tie(site, 'Monitor this process or trap exits, since a stop of its node would end the shared process for the users of all nodes.'),
-    );
+/** A link to a process of another node also breaks when that node stops, or is cut off. Either side may make it. */
+export function* linkTies(rooms: Rooms): Iterable<Tie> {
+  const { code, entries, members } = rooms;
+  const linking = /(?:Process|:erlang)\.link\b/;
+  const harm = 'would end the shared process for the users of all nodes';
+  for (const calls of Map.groupBy(entries, (site) => site.function.module).values()) {
+    const ofProcess = callsBelowSites(code, calls);
+    for (const site of trapsExits(ofProcess) ? [] : ofProcess)
+      if (linking.test(stepAt(site).calls)) yield tie(site, `Monitor this process or trap exits, since a stop of its node ${harm}.`);
+  }
+  if (members.every(({ server }) => trapsExits(callsBelowSites(code, callsInCallbacks(code, server.module))))) return;
+  for (const link of usesOf(code, /\blink\b/, (name) => linking.test(name))) {
+    const [site] = sitesOf([link]);
+    if (site && !hasLocalPid(rooms, link) && (isRoom(rooms, argumentAt(link, 0)) ?? isNear(rooms, site)))
+      yield tie(link, `Monitor the process in place of this link, since a stop of this node ${harm}.`);
+  }
 }
