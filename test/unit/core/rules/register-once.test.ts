@@ -184,6 +184,7 @@ const atRuntime = (settings: string) => ({
   'config/runtime.exs': `import Config\nconfig :app, ${settings}\n`,
 });
 const linking = 'id |> Room.open() |> elem(1) |> Process.link()';
+const atBoot = { 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' };
 const traps = 'Process.flag(:trap_exit, true)';
 const announcing = 'def terminate(_reason, [id | _]), do: Phoenix.PubSub.broadcast(PubSub, id, :closed)';
 const saving = (body: string) => ({
@@ -340,6 +341,10 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
     { server: ':ets.lookup(:words, user)', boot: 'for word <- File.stream!("words"), do: :ets.insert(:words, {String.trim(word)})' },
   ],
   'a setting beside a random one': [atRuntime('secret: System.get_env("SECRET") || raise("none"), id: :rand.uniform(9)')],
+  'an open at boot that accepts a running process': [
+    { ...atBoot, [opening]: `case ${start} do\n      {:ok, pid} -> {:ok, pid}\n      ${accepting}\n    end` },
+  ],
+  'an open at boot that the edit makes accept one': [atBoot, accepting],
   'a link in a room that traps exits': [{ init: traps, server: 'Process.link(user)' }],
   'a room that announces the exit of a user': [
     {
@@ -404,7 +409,18 @@ const conflicting: Readonly<Record<string, readonly [Variant, ...RegExp[]]>> = {
     { client: 'def tasks(id), do: Task.Supervisor.start_link(name: via({:tasks, id}))' },
     /Task\.Supervisor.*once in the cluster/,
   ],
-  'an open at boot': [{ 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' }, /:lobby.*each node runs/],
+  'an open at boot': [{ ...atBoot, [opening]: start }, /:lobby.*Accept `:already_started`/],
+  'an open at boot that refuses a running process': [
+    { ...atBoot, [opening]: `with {:error, {:already_started, _}} <- ${start}, do: {:error, :taken}` },
+    /:lobby.*Accept `:already_started`/,
+  ],
+  'an open at boot that a page relies on': [
+    {
+      ...atBoot,
+      'lib/lobby.ex': 'defmodule Lobby do\n  use Phoenix.LiveView\n  def mount(_, _, socket), do: {Room.join(:lobby, 1), socket}\nend\n',
+    },
+    /:lobby.*on demand/,
+  ],
   'a local broadcast': [{ server: 'Phoenix.PubSub.local_broadcast(PubSub, "room", user)' }, /local_broadcast.*all nodes/],
   'subscribers in a registry': [
     { server: 'Registry.dispatch(Fans, 1, & &1)', mount: 'Registry.register(Fans, 1, nil)' },

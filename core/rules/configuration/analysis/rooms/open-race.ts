@@ -1,7 +1,7 @@
 /** Checks that the loser of two simultaneous opens uses the winner's process. Across nodes, that race is the usual case. */
 
 import { type CallSite, callSiteOf, libraryEntryOf, stepAt } from '../../../../analysis/calls/call-graph';
-import { outcomesAcrossFiles } from '../../../../analysis/solver/outcomes';
+import { outcomesAcrossFiles, outcomesOf } from '../../../../analysis/solver/outcomes';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
@@ -14,7 +14,7 @@ import { hasGeneratedKeys } from './keys';
 import { lookupsOf, type Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, pathsTo, sitesOf } from './server-code';
 import { takenTagOf } from './taken-keys';
-import { type At, callAt, type Tie, tie } from './tie';
+import { type At, callAt, keyAt, type Tie, tie } from './tie';
 
 /**
  * Only a start behind a check matters. Any other start already gets `:already_started` for a running process, and its callers may rely on
@@ -43,6 +43,17 @@ export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
       isSameForBoth && tag === 'already_started' ? 'accept' : undefined,
     );
   }
+}
+
+/** Whether a start succeeds if the process runs already, or will after the edit. */
+export function acceptsWinner(rooms: Rooms, start: CallSite): boolean {
+  const [call, tag] = [callAt(rooms.code, start), takenTagOf(rooms)];
+  const outcomes = call ? outcomesOf(call.file, call.e, { shape: ['error', [tag, undefined]], tag }) : [];
+  return (
+    (outcomes.length > 0 &&
+      outcomes.every(({ kind, branch }) => kind === 'named' && branch?.body && resultsOf(branch.body).every(isSuccess))) ||
+    [...openRaceTies(rooms)].some((each) => each.cure === 'accept' && keyAt(each) === keyAt(start))
+  );
 }
 
 /** A server that starts the processes, or a table that lists them, knows only those of its own node. */

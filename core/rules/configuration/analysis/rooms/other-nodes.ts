@@ -16,9 +16,11 @@ import { isOneOf } from '../../../../text/one-of';
 import { functionsRunAt } from './called-names';
 import { finalUsesOf } from './holders';
 import { anyNodeTest, causeAt } from './local-ties';
+import { acceptsWinner } from './open-race';
 import type { Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, isRunByName, pathsTo, sitesOf } from './server-code';
 import { stopsOf } from './stops';
+import { takenTagOf } from './taken-keys';
 import { type At, callAt, type Tie, tie } from './tie';
 
 export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
@@ -26,11 +28,7 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
   const mayBeLocal = (site: CallSite): boolean =>
     ![pageCalls, laggingCalls].some((calls) => calls.test(stepAt(site).calls)) && !worksOnAnyNode(site);
   const stops = stopsOf(rooms);
-  for (const site of runByEachNode(rooms, rooms.starts))
-    yield tie(
-      site,
-      'Start this on demand, since each node runs this start, only one gets the key, and the others do not take over when that node stops.',
-    );
+  yield* startsByEachNode(rooms);
   for (const site of runByEachNode(rooms, [...rooms.sends.flatMap(({ site, changesState }) => (changesState ? site : [])), ...stops]))
     yield tie(site, 'Move this into the shared process or run it on one node, since each node would change or stop the same process.');
   yield* serversBetween(rooms, stops);
@@ -38,6 +36,24 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
   yield* localLocks(rooms, mayBeLocal);
   yield* repliesKeptLocally(rooms, mayBeLocal);
   yield* localSetUp(rooms, mayBeLocal);
+}
+
+/** Only one node gets the key. The others must go on, and start the room again after that node has stopped. */
+function* startsByEachNode(rooms: Rooms): Iterable<Tie> {
+  const { code, starts, sends } = rooms;
+  const pagesReaching = (sites: readonly CallSite[]): ReadonlySet<string> =>
+    new Set(pathsTo(code, sites).flatMap(({ site }) => (isInRequest(code, site) ? site.function.module : [])));
+  for (const start of starts) {
+    const lines = runByEachNode(rooms, [start]);
+    if (lines.length === 0) continue;
+    const opening = pagesReaching(starts);
+    const advice =
+      opening.size === 0 || !pagesReaching(sends.map(({ call }) => call)).isSubsetOf(opening)
+        ? 'Start this on demand, since each node runs this start, only one gets the key, and no other takes over when that node stops.'
+        : !acceptsWinner(rooms, start) &&
+          `Accept \`:${takenTagOf(rooms)}\` where this starts the process, since each node runs this start and only one gets the key.`;
+    if (advice) yield* lines.map((line) => tie(line, advice));
+  }
 }
 
 /**
