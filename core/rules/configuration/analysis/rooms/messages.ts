@@ -130,8 +130,8 @@ export const sendsMonotonicTime = (rooms: Rooms): boolean =>
   );
 
 /** Returns the rooms' replies, and the messages that they send to other processes. */
-function valuesSentBy({ code, members, entries }: Rooms): readonly At[] {
-  const replies = members.flatMap(({ server }) => {
+function valuesSentBy({ code, servers, entries }: Rooms): readonly At[] {
+  const replies = servers.flatMap(({ server }) => {
     const file = code.factsAt(server.path);
     const module = file && findModule(file, server.module);
     const tuples = file && module ? exprsIn(file, module).filter((e) => tagOf(e) === 'reply') : [];

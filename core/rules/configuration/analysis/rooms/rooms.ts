@@ -27,6 +27,8 @@ export interface Rooms {
   readonly code: Code;
   readonly registry: string;
   readonly members: readonly NamedServer[];
+  /** One of `members` for each module. */
+  readonly servers: readonly NamedServer[];
   /** The project's named servers that stay on their node. */
   readonly others: readonly NamedServer[];
   /** The calls that may start a room: of `start_child`, or of a `start_link` outside a supervisor. */
@@ -91,6 +93,7 @@ function describe(code: Code, registry: string, members: readonly NamedServer[],
     code,
     registry,
     members,
+    servers,
     others,
     starts,
     supervisors,

@@ -18,9 +18,9 @@ const isStopResult = (e: Expr): boolean => /^stop(?:_and_reply)?$/.test(atomOrTa
 
 /** Returns the calls that stop a room, or ask it to stop. */
 export function stopsOf(rooms: Rooms): readonly CallSite[] {
-  const { code, registry, members, sends, supervisorCalls } = rooms;
+  const { code, registry, servers, sends, supervisorCalls } = rooms;
   // The callbacks of a state machine have the message in second place.
-  const stoppingTags = members.flatMap(({ server }) => {
+  const stoppingTags = servers.flatMap(({ server }) => {
     const file = code.factsAt(server.path);
     return (file ? functionsIn(file) : [])
       .filter((def) => def.module.name === server.module)

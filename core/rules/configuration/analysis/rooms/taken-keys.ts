@@ -35,8 +35,8 @@ export function takenTagOf(rooms: Rooms): 'already_registered' | 'already_starte
 }
 
 export function* takenKeyTies(rooms: Rooms): Iterable<Tie> {
-  const { code, members, starts, childModules, registryCalls } = rooms;
-  const modules = members.map(({ server }) => server.module);
+  const { code, servers, starts, childModules, registryCalls } = rooms;
+  const modules = servers.map(({ server }) => server.module);
   const inits = modules.flatMap((module) => code.functionsNamed(`${module}.init`));
   const init = wayOut(code, inits, 'stop');
   const isInInit = isAmong(init.calls);

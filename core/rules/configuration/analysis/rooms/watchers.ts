@@ -63,7 +63,7 @@ export function* watcherTies(rooms: Rooms): Iterable<Tie> {
 
 /** A link to a process of another node also breaks when that node stops, or is cut off. Either side may make it. */
 export function* linkTies(rooms: Rooms): Iterable<Tie> {
-  const { code, entries, members } = rooms;
+  const { code, entries, servers } = rooms;
   const linking = /(?:Process|:erlang)\.link\b/;
   const harm = 'would end the shared process for the users of all nodes';
   for (const calls of Map.groupBy(entries, (site) => site.function.module).values()) {
@@ -71,7 +71,7 @@ export function* linkTies(rooms: Rooms): Iterable<Tie> {
     for (const site of trapsExits(ofProcess) ? [] : ofProcess)
       if (linking.test(stepAt(site).calls)) yield tie(site, `Monitor this process or trap exits, since a stop of its node ${harm}.`);
   }
-  if (members.every(({ server }) => trapsExits(callsBelowSites(code, callsInCallbacks(code, server.module))))) return;
+  if (servers.every(({ server }) => trapsExits(callsBelowSites(code, callsInCallbacks(code, server.module))))) return;
   for (const link of usesOf(code, /\blink\b/, (name) => linking.test(name))) {
     const [site] = sitesOf([link]);
     if (site && !hasLocalPid(rooms, link) && (isRoom(rooms, argumentAt(link, 0)) ?? isNear(rooms, site)))
