@@ -282,7 +282,7 @@ step("installing an extension with an Elixir grammar turns off Netsplit's highli
   await inspect({ hasText: 'semantic token type', hasNotText: 'source.elixir' });
   await install(packageGrammarExtension);
   // The grammar colours the parts of a module's name one by one; a semantic token would join them.
-  await token('Leader').waitFor();
+  await token('Phoenix').waitFor();
   await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });
 });
 
@@ -298,6 +298,6 @@ step("uninstalling the grammar extension restores Netsplit's highlighting", asyn
   await openExtensionPage('elixir-colours');
   await workbench.page.locator('.extension-editor').getByRole('button', { name: 'Uninstall' }).first().click();
   await workbench.open('leader.ex');
-  await token('Inventory.Leader').waitFor();
+  await token('Phoenix.PubSub').waitFor();
   await token('defmodule').waitFor();
 });
