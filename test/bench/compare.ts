@@ -9,7 +9,7 @@ import { type Cost, copyOfProject, forgetResults, measureCommand, medians } from
 import { grownProject } from './grown-project';
 
 const rounds = 5;
-const astGrep = '@ast-grep/cli@0.51.1';
+const astGrep = '@ast-grep/cli@0.51.4';
 const patterns = [
   ':rpc.call($$$)',
   'GenServer.multi_call($$$)',

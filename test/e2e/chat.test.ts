@@ -33,7 +33,14 @@ const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 const env = { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS };
 
 const step = story('chat', {
-  settings: { 'chat.disableAIFeatures': false, 'netsplit.race.env': env, 'netsplit.drill.env': env },
+  settings: {
+    'chat.disableAIFeatures': false,
+    // The scripted model runs in the local agent. The default, Copilot's, needs an SDK that the tests do not install.
+    'chat.defaultToCopilotHarness': false,
+    'chat.editor.preferCopilotHarness': false,
+    'netsplit.race.env': env,
+    'netsplit.drill.env': env,
+  },
   viewport: { width: 1800, height: 950 },
   empty: true,
   withChat: true,
@@ -123,8 +130,8 @@ step('without a change, Review My Changes says so, and offers the list, whose bu
 
 step('Review My Changes leaves Ask mode and sends nothing; once sent, a serious suspicion is underlined', async () => {
   // This enables the chat for a model of the user's own.
-  await chat().getByText('Scripted').click();
-  await workbench.page.getByText(/^Manage Models/).click();
+  await chat().getByText('Scripted').waitFor();
+  await workbench.run('Chat: Manage Language Models');
   await workbench.page.getByRole('button', { name: 'Add Models' }).waitFor();
   await workbench.page.keyboard.press('Escape');
   await chat().getByText('Set BYOK utility models').waitFor();
