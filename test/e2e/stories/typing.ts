@@ -134,7 +134,7 @@ step('an untitled file completes a prefix, and Insert Snippet lists the snippets
   await workbench.page.locator('[id="status.editor.mode"]', { hasText: 'Elixir' }).waitFor();
   await typePrefix('libcluster-epmd');
   await keyboard.press('Enter');
-  await workbench.line('shop: [').first().waitFor();
+  await workbench.line('strategy: Cluster.Strategy.Epmd').first().waitFor();
   await keyboard.press('Control+a');
   await workbench.run('Snippets: Insert Snippet');
   await workbench.page.getByPlaceholder('Select a snippet').waitFor();
