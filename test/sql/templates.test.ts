@@ -71,7 +71,9 @@ test('generated SQL on PostgreSQL', async (t) => {
 
   await t.test('every SQL statement of every template was executed', () => {
     const templates = elixirFiles('design/code').flatMap((file) => (file.endsWith('.drill.exs') ? [] : readSource('design/code', file)));
-    const withSql = templates.filter(({ text }) => statementsOf(text).length > 0 || /\bRepo\.[a-z_]+[!?]?\(/.test(withoutDocs(text)));
+    // The functions of `Ecto.Repo` itself run no query.
+    const repoCall = /(?<!Ecto\.)\bRepo\.[a-z_]+[!?]?\(/;
+    const withSql = templates.filter(({ text }) => statementsOf(text).length > 0 || repoCall.test(withoutDocs(text)));
     assert.ok(withSql.length > 0);
     for (const { path: file, text } of withSql) {
       const users = generated.filter(({ recipe }) => recipe.pieces.some(([, template]) => template === text));
