@@ -204,7 +204,10 @@ function suggestMonotonicField(
   const isOnlyForThis = helper && onlyCallOf(file, helper);
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
   // A variable holding the unit would be out of scope in another function.
-  if (containsKind(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading)))
+  if (
+    containsKind(reading, 'variable') &&
+    [...replaced, ...writes].some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))
+  )
     return undefined;
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
