@@ -66,10 +66,10 @@ test('production works with the variables that sufficed before, or the first ste
   writeFileSync(path.join(folder, 'evaluate.exs'), evaluate);
   const printed = elixir(folder, 'evaluate.exs', ...cases.map(({ file }) => file));
   const outcomes = printed.trim().split('\n');
-  assert.deepEqual(new Set(outcomes), new Set(['kept', 'replaced', 'CLUSTER_DNS', 'CLUSTER_SECRET']));
+  assert.deepEqual(new Set(outcomes), new Set(['kept', 'CLUSTER_DNS', 'CLUSTER_SECRET']));
   for (const [index, { file, first }] of cases.entries()) {
     const outcome = outcomes[index];
-    if (outcome !== 'kept') assert.match(first, outcome === 'replaced' ? /replaces the other/ : new RegExp(`needs \`${outcome}\``), file);
-    else if (!file.startsWith('same') || /-dev|-local-epmd/.test(file)) assert.doesNotMatch(first, /next deploy|replaces the other/, file);
+    if (outcome !== 'kept') assert.match(first, new RegExp(`needs \`${outcome}\``), file);
+    else assert.doesNotMatch(first, /next deploy|replaces the other/, file);
   }
 });
