@@ -12,6 +12,8 @@ export interface Diagnosis {
   readonly causes: readonly Cause[];
   /** Questions that the input leaves open, with advice on how to answer them. */
   readonly unknown: readonly string[];
+  /** For a project: the entries of `unknown`, with their places apart. It is left out of JSON. */
+  readonly toCheck?: readonly Observation[];
   /** Each node's connections, if the input shows them. */
   readonly nodes?: readonly NodeView[];
 }
@@ -111,3 +113,5 @@ export function tiedCausesWarning({ causes }: Diagnosis): string | undefined {
   const tied = causes.filter(({ likelihood, evidence }) => likelihood === first.likelihood && evidence.some(isShared));
   return tied.length > 1 ? `${tied.length} causes fit this log. Confirm one before you fix it.` : undefined;
 }
+
+export const withPlace = ({ place, text }: Observation): string => (place ? `${place.path}:${place.line}: ${text}` : text);

@@ -35,6 +35,8 @@ const allLogLinePatterns = [...symptomLogLines, ...contextLines];
 
 const onlyInFilesNote = 'The log itself shows no fault that doctor knows. The evidence comes from the project’s files alone.';
 
+const firstInFilesNote = 'The first cause comes from the project’s files alone, and may not explain the log. The possible ones may.';
+
 const mnesiaRejoinedNote =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
 
@@ -91,15 +93,14 @@ export function createDoctor(): Doctor {
           ? causeOf(id, evidence, names, { PORT: commonPort(probed.cluster), ...placeholders }, likelihood, wordingWithoutEpmd[id])
           : causeOf(id, evidence, names, placeholders, likelihood),
       );
+      const advised = causes.map((cause) => withProjectAdvice(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation));
       return {
         source: probed ? 'probe' : 'log',
         checked: inputCoverage(log, probed?.nodes),
-        causes: [
-          ...causes.map((cause) => withProjectAdvice(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
-          ...ofFiles,
-        ],
+        causes: [...advised, ...ofFiles].sort((a, b) => Number(a.likelihood === 'possible') - Number(b.likelihood === 'possible')),
         unknown: [
           ...(causes.length === 0 && ofFiles.length > 0 ? [onlyInFilesNote] : []),
+          ...(causes[0]?.likelihood === 'possible' && ofFiles.length > 0 ? [firstInFilesNote] : []),
           ...(probed?.unknown ?? []),
           ...(probed && !log.hasLogs && logged.length === 0 && isOpen('cookies-differ') ? [cookiesNotCompared] : []),
           ...new Set(open.filter(({ guesses }) => guesses.some(isOpen)).map(({ text }) => text)),

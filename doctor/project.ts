@@ -6,7 +6,7 @@ import { mask } from '../core/text/mask';
 import { whatIsMissing } from './cannot-tell';
 import { causeOf, hypotheses } from './causes';
 import { projectCoverage } from './checked';
-import type { Cause, Diagnosis, Observation } from './diagnosis';
+import { type Cause, type Diagnosis, type Observation, withPlace } from './diagnosis';
 import type { Suspect } from './log/suspects';
 import type { Placeholders, ProjectNameMap } from './placeholders';
 
@@ -315,6 +315,13 @@ export function withProjectEvidence(suspects: readonly Suspect[], project: Known
 }
 
 export function diagnoseProject(project: KnownProject): Diagnosis {
+  const toCheck = (project.formation?.checks ?? [])
+    .filter(({ id }) => !causeShownByCheck[id])
+    .map(
+      ({ message, place, confirm }): Observation => ({ place, text: `${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}` }),
+    );
+  if (project.formation?.isAlone)
+    toCheck.push({ place: { path: 'mix.exs', line: 1 }, text: `Found no node discovery. ${secondNodeAdvice}` });
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
   const cannotTell = project.formation && whatIsMissing(project.formation);
   return {
@@ -324,11 +331,7 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
     causes: obstacles.map(({ id, evidence, placeholders, likelihood }) =>
       withProjectAdvice(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),
     ),
-    unknown: (project.formation?.checks ?? [])
-      .filter(({ id }) => !causeShownByCheck[id])
-      .map(
-        ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
-      )
-      .concat(project.formation?.isAlone ? `mix.exs:1: Found no node discovery. ${secondNodeAdvice}` : []),
+    unknown: toCheck.map(withPlace),
+    toCheck,
   };
 }

@@ -27,7 +27,7 @@ export function keepBytecode(): void {
  * Makes the JIT less eager. `check` spreads its time over thousands of functions, and optimising all warm ones with inlining costs more
  * than the check itself.
  */
-export function tuneForCheck(): void {
+function tuneForAnalysis(): void {
   tuneForCommands();
   setFlag('--no-turbo-inlining');
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
@@ -35,9 +35,15 @@ export function tuneForCheck(): void {
   setFlag('--invocation-count-for-turbofan=30000');
 }
 
+/** Most functions that are merely warm do not repay even the quick compiler before a command ends. */
+export function tuneForCheck(): void {
+  tuneForAnalysis();
+  setFlag('--invocation-count-for-maglev=5000');
+}
+
 /** The language server runs the same code as `check`, but for hours, so it keeps its heap small. */
 export function tuneForServer(): void {
-  tuneForCheck();
+  tuneForAnalysis();
   limitYoungGeneration();
   setFlag('--heap-growing-percent=20');
 }

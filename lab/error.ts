@@ -1,6 +1,8 @@
 /** The lab cannot run or cannot reach a verdict: exit status 2. The message gives the cause and what to do. */
 export class LabError extends Error {
   override readonly name: string = 'LabError';
+  /** Whether the message says what the fence blocked, and how to allow it. */
+  hasFenceAdvice = false;
 }
 
 const outputTailLines = 30;

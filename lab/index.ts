@@ -1,5 +1,6 @@
 /** The entry point of `dist/lab.js`. Lab commands load this bundle on demand: see `cli/src/lab/load.ts`. */
 
+export { setAudience } from '../core/lab/advice';
 export { setSecretValues } from '../core/text/mask-values';
 export { drill, drillMixEnv } from './drill/drill';
 export { judgeEarly } from './drill/judge/early';
@@ -11,7 +12,7 @@ export { drillFilesIn, findDrillFiles, planDrillFiles, planExpressions } from '.
 export { LabError } from './error';
 export { openLab } from './lab';
 export { findProjectRoot } from './nodes/project';
-export { planFromTests } from './race/from-tests/plan';
+export { planFromTests, resolveTestFile } from './race/from-tests/plan';
 export { race } from './race/race';
 export { findRaceFiles, planCalls, planFiles, raceFilesIn } from './race/written';
 export { drillFromTests } from './two-nodes/drill';

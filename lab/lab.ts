@@ -1,8 +1,10 @@
 /** The lab: the compiled project, its scratch databases and its nodes. Start here. */
+
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isFor, option } from '../core/lab/advice';
 import { getOrCreate } from '../core/text/collections';
 import { limits } from '../core/text/limits';
 import type { Database, Snapshot } from './database/database';
@@ -19,10 +21,10 @@ import { bootGracePeriodMs, Fence, type FenceOptions } from './nodes/fence';
 import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
 import { describeFence, type FenceFlags, permissionsOf } from './nodes/permissions';
-import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
-import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
+import { buildPrevious, type PreviousOptions, type PreviousVersion } from './nodes/previous/previous';
+import { buildProject, type Compilations, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
-import { Run } from './nodes/run';
+import { type Progress, Run } from './nodes/run';
 import { findToolchain } from './nodes/toolchain';
 import type { Vm } from './nodes/vm';
 import { WorkingCopy } from './nodes/working-copy';
@@ -30,14 +32,14 @@ import { WorkingCopy } from './nodes/working-copy';
 export { checkRef } from './nodes/previous/ref';
 export type { PreviousVersion };
 
-export interface LabOptions extends FenceFlags {
-  /** A directory of the Mix project. */
+export interface LabOptions extends FenceFlags, PreviousOptions {
+  /** The directory of the Mix project. For a child of an umbrella, pass that of the umbrella. */
   readonly cwd: string;
   readonly env: Environment;
   /** Netsplit's cache directory. */
   readonly cache: string;
   /** Receives a warning that the application will be run, then one line for each slow stage or notice. */
-  readonly progress?: ((message: string) => void) | undefined;
+  readonly progress?: Progress | undefined;
   /** Receives frequent progress updates within a stage. */
   readonly status?: ((text: string) => void) | undefined;
   /** Aborting stops all processes and rejects pending promises with the signal's reason. `close` must still be called. */
@@ -52,6 +54,8 @@ export interface LabOptions extends FenceFlags {
   readonly onBlocked?: ((access: BlockedAccess) => void) | undefined;
   /** A git ref to run instead of the working tree. */
   readonly at?: string | undefined;
+  /** Shared by the labs of one command, so that Mix compiles each unchanged tree once. */
+  readonly compilations?: Compilations | undefined;
 }
 
 /** Settings that depend on which command opens the lab. */
@@ -132,10 +136,11 @@ async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> 
   try {
     run.progress(
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database. ${describeFence(options, mixEnv)}`,
+      'notice',
     );
-    if (use.notice) run.progress(use.notice);
-    const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
-    const project = options.at === undefined ? present : (await buildPrevious(run, present, options.at)).project;
+    if (use.notice) run.progress(use.notice, 'notice');
+    const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests, options.compilations);
+    const project = options.at === undefined ? present : (await buildPrevious(run, present, options.at, options)).project;
     reportClusterSizeDefault(run, project);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);
     const lab = new Lab(run, project, newDatabases, options.nodeNames ?? [], options.offline ?? false);
@@ -156,9 +161,12 @@ function resolveCopyPath(file: string): string {
 function checkNodeNames(names: readonly string[]): void {
   const invalid = names.find((name) => !/^\w[\w-]*@[\w.-]+$/.test(name));
   if (invalid !== undefined) throw new LabError(`\`${invalid}\` is not a node name. Write it as NAME@HOST.`);
-  if (new Set(names).size < names.length) throw new LabError('two nodes have the same name. Give each --node-name once.');
+  if (new Set(names).size < names.length)
+    throw new LabError(`two nodes have the same name. Give each ${isFor('terminal') ? '' : 'name in '}${option('node-name')} once.`);
   if (new Set(names.map((name) => name.includes('.'))).size > 1)
-    throw new LabError('nodes with long and short names cannot connect. Use a dot in the host of every --node-name, or of none.');
+    throw new LabError(
+      `nodes with long and short names cannot connect. Use a dot in the host of every ${isFor('terminal') ? '' : 'name in '}${option('node-name')}, or of none.`,
+    );
 }
 
 export class Lab {

@@ -4,9 +4,7 @@ import path from 'node:path';
 import { decodeText } from '../core/text/encoding';
 import { formatLimitAmount, limits } from '../core/text/limits';
 import { LabError } from './error';
-import { entriesOf } from './nodes/directories';
 import { resolveSymlinks } from './nodes/paths';
-import { appsPathOf } from './nodes/project';
 
 type ScenarioFileKind = 'race' | 'drill';
 
@@ -33,10 +31,14 @@ export type ParseResult<Block> =
 /** Called for a file that may be a misnamed race or drill file, such as an `.exs` file that is not a test. */
 export type OnMisnamed = (file: string) => void;
 
-/** Returns the race or drill files under `test/netsplit`, in the project and in each umbrella child. */
-export function findProjectScenarioFiles(kind: ScenarioFileKind, root: string, onMisnamed?: OnMisnamed): readonly string[] {
-  const apps = path.resolve(root, appsPathOf(root) ?? 'apps');
-  const projects = [root, ...entriesOf(apps).map((name) => path.join(apps, name))];
+/** Returns the race or drill files under `test/netsplit`, in the project and in each of `children`, the applications of an umbrella. */
+export function findProjectScenarioFiles(
+  kind: ScenarioFileKind,
+  root: string,
+  children: readonly string[] = [],
+  onMisnamed?: OnMisnamed,
+): readonly string[] {
+  const projects = [root, ...children];
   const files = projects.flatMap((project) => scenarioFilesIn(kind, path.join(project, 'test', 'netsplit'), onMisnamed));
   // Fail early on an unreadable or oversized file, before the project is copied and compiled.
   for (const file of files) contentOf(kind, file, path.relative(root, file));

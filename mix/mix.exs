@@ -4,7 +4,7 @@ defmodule Mix.Netsplit.MixProject do
   def project do
     [
       app: :netsplit,
-      version: "0.8.0",
+      version: "0.9.0",
       elixir: "~> 1.14",
       deps: [],
       description:

@@ -183,8 +183,9 @@ async function runNodeOnly(some: readonly TestFile[], results: Results): Promise
   queue.remove();
 }
 
-async function runAlone({ file, suite: { minutes = 10, downloads = false } }: TestFile, results: Results): Promise<void> {
-  const run = { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, isVerbose };
+async function runAlone({ file, suite }: TestFile, results: Results): Promise<void> {
+  const { minutes = 10, downloads = false, startsNodes = false } = suite;
+  const run = { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, startsNodes, isVerbose };
   const { cpuSeconds } = await results.run(file, run);
   if (cpuSeconds !== undefined) recordCost({ name: file, seconds: cpuSeconds });
 }

@@ -22,7 +22,6 @@ import { localClusterCommand } from './cluster/offer';
 import { writeBaseline } from './configuration/baseline';
 import { createConfiguration } from './configuration/configuration';
 import { configure } from './configuration/configure';
-import { connectWizard } from './design/analysis';
 import { design } from './design/design';
 import { registerDesignPage } from './design/design-page';
 import { investigate } from './design/investigate';
@@ -52,12 +51,14 @@ import { offerReview } from './review-offer';
 import { discardCancelledPulls } from './server/cancelled-pulls';
 import { createCrashHandler, showServerError } from './server/crashes';
 import { copyDebugInfo } from './server/debug-info';
+import { connectServer } from './server/requests';
 import { showStatus } from './server/status';
 import { reportClosedTabs, reportOpenTabs } from './server/tabs';
 import { createTrace } from './server/trace';
 import { troubleshoot } from './server/troubleshoot';
 import { provideSnippets } from './snippets/snippets';
 import { registerSuspicionTool } from './suspicions/tool';
+import { followFiles } from './ui/freshness';
 import { answerFileRequests } from './workspace/files';
 
 /** Creates the language client for the host (desktop or browser), without starting it. */
@@ -125,14 +126,15 @@ export async function activate(
 
   // package.json uses this context key to show menu items and assistant tools only in windows with Elixir.
   void commands.executeCommand('setContext', 'netsplit.active', true);
+  connectServer(started);
   const lab = registerLab(context, started, labCli, confirmed);
-  connectWizard(started);
   registerDesignPage(context, lab);
   const diagnosisPanel = createDiagnosisPanel(context);
   context.subscriptions.push(
     log,
     trace,
     linted,
+    followFiles(),
     configureLanguage(),
     detectPastedModules(),
     provideSemanticTokens(started, context.extensionUri),

@@ -16,6 +16,8 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import { designCommand, explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
 import { reviewPage } from '../webview/review/page';
 import { reviewFilesCommand } from './chat/review-commands';
+import { onDidChangeFiles, whyOutdated } from './ui/freshness';
+import type { Basis } from './ui/outdated';
 import { sendWithProgress } from './ui/request-progress';
 import { chooseProject, mixFileIn } from './workspace/projects';
 
@@ -38,6 +40,7 @@ const noReviewMessages = {
 } as const;
 
 const viewType = 'netsplit.review';
+const title = 'Cluster Review';
 const options: WebviewOptions = { enableCommandUris: Object.values(pageCommands), localResourceRoots: [] };
 
 /** The workspace state key of the file whose project was last reviewed, to restore the page after a window reload. */
@@ -45,6 +48,12 @@ const lastReviewedFileKey = 'netsplit.reviewed';
 
 export function registerReview({ workspaceState }: ExtensionContext, client: BaseLanguageClient): Disposable {
   let panel: WebviewPanel | undefined;
+  let basis: Basis<Uri> | undefined;
+
+  /** The tab has the mark, because the page has no script, and drawing it again would close its sections. */
+  function markTab(): void {
+    if (panel) panel.title = basis && whyOutdated(basis) ? `${title} (out of date)` : title;
+  }
 
   function adopt(opened: WebviewPanel): WebviewPanel {
     panel = opened;
@@ -57,7 +66,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   /** Creates the panel. It stays alive while hidden, so that expanded sections are still open when the user returns from a link. */
   const newPage = (): WebviewPanel =>
     adopt(
-      window.createWebviewPanel(viewType, 'Cluster Review', ViewColumn.Active, {
+      window.createWebviewPanel(viewType, title, ViewColumn.Active, {
         ...options,
         enableFindWidget: true,
         retainContextWhenHidden: true,
@@ -84,6 +93,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
 
   /** Reviews the file's project and renders the page. Returns false if cancelled or if no review is possible. */
   async function show(file: Uri): Promise<boolean> {
+    const at = Date.now();
     const found = await window.withProgress(
       { location: ProgressLocation.Notification, title: 'Reviewing the cluster', cancellable: true },
       async (progress, token) => {
@@ -109,11 +119,14 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
       commands: pageCommands,
       uriOf: (path) => Uri.joinPath(root, path).toString(),
     });
+    basis = { roots: [root], at, kind: 'analysis' };
+    markTab();
     await workspaceState.update(lastReviewedFileKey, file.toString());
     return true;
   }
 
   const registrations = [
+    onDidChangeFiles(markTab),
     commands.registerCommand('netsplit.review', () => review()),
     window.registerWebviewPanelSerializer(viewType, { deserializeWebviewPanel }),
     commands.registerCommand(copyCommand, async (text: string) => {

@@ -2,15 +2,19 @@
 import type { Place } from '../../core/picture/types';
 import type { GeneratedCode, ProjectFacts } from '../../design/code/types';
 import type { Trial } from './design/trial-state';
+import type { NextStepText } from './next-step';
 
 /** A message from a page to the extension. `answers` is parsed like an answers file. */
 export type ToExtension =
   | { readonly type: 'ready' }
+  /** The user has changed an answer. */
+  | { readonly type: 'answered' }
   /** The decision's name, for the tab title. Empty until a use case or name is given. */
   | { readonly type: 'name'; readonly text: string }
   | { readonly type: 'copy'; readonly text: string }
   /** `text` is the path of the drill file. */
   | { readonly type: 'start-trial' | 'cancel-trial'; readonly text: string }
+  | { readonly type: 'take-trial-step'; readonly text: string; readonly button: string }
   /** `text` is the id of the drill's item in the Testing view. */
   | { readonly type: 'show-drill'; readonly text: string }
   | { readonly type: 'show-output' }
@@ -36,11 +40,19 @@ export type ToPage =
   | { readonly type: 'trials'; readonly trials: readonly Trial[] }
   /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
   | ({ readonly type: 'answers'; readonly answers: unknown; readonly root?: string } & Reopened)
+  /** The page has saved the decision that it was opened from. */
+  | { readonly type: 'origin'; readonly origin: string }
+  /** *Create the files* has opened its preview, or has said why not. */
+  | { readonly type: 'prepared' }
   /** Loads a scenario, in its JSON file format, into the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
   | { readonly type: ResultType; readonly shown: unknown }
   /** Without `run`, the page removes the status that it shows. */
-  | { readonly type: 'run-status'; readonly run?: RunStatus; readonly hasChat?: boolean };
+  | { readonly type: 'run-status'; readonly run?: RunStatus; readonly hasChat?: boolean; readonly step?: NextStepText | undefined }
+  /** Why the page's result, and the ended run above it, no longer belong to the user's files. */
+  | { readonly type: 'outdated'; readonly result?: string | undefined; readonly run?: string | undefined };
+
+export const reloadedText = 'It ran before the window was reloaded, and the code may have changed since.';
 
 /** A race or drill that is running, or that has ended without a result for its page. */
 export interface RunStatus {
@@ -71,14 +83,18 @@ export interface Verification {
  * Messages from a verification's links and button. `open-reason` is separate from `open-place`, because the result shown below may be from
  * another project.
  */
-export type VerdictRequest = { readonly type: 'verify-against' } | ({ readonly type: 'open-reason' } & Place);
+export type VerdictRequest = { readonly type: 'verify-against' | 'verify-again' } | ({ readonly type: 'open-reason' } & Place);
 
 export function isVerdictRequest(value: unknown): value is VerdictRequest {
   if (!isRecord(value)) return false;
-  return value.type === 'verify-against' || (value.type === 'open-reason' && isOpenPlace({ ...value, type: 'open-place' }));
+  if (value.type === 'verify-against' || value.type === 'verify-again') return true;
+  return value.type === 'open-reason' && isOpenPlace({ ...value, type: 'open-place' });
 }
 
-export type RunRequest = { readonly type: 'cancel-run' | 'show-output' | 'ask-assistant' } | VerdictRequest;
+export type RunRequest =
+  | { readonly type: 'cancel-run' | 'show-output' | 'ask-assistant' }
+  | { readonly type: 'take-step'; readonly button: string }
+  | VerdictRequest;
 
 /** Tags a message's `shown` as a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
 export type ResultType = 'investigation' | 'race' | 'drill';
@@ -96,10 +112,12 @@ export function isLineNumber(value: unknown): value is number {
 
 const requiredFieldByType: Readonly<Record<ToExtension['type'], 'text' | 'answers' | undefined>> = {
   ready: undefined,
+  answered: undefined,
   name: 'text',
   copy: 'text',
   'start-trial': 'text',
   'cancel-trial': 'text',
+  'take-trial-step': 'text',
   'show-drill': 'text',
   'show-output': undefined,
   'create-files': 'answers',
@@ -119,6 +137,8 @@ export function isToExtension(value: unknown): value is ToExtension {
 export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
   if (value.type === 'trials') return Array.isArray(value.trials) && value.trials.every(isRecord);
+  if (value.type === 'prepared' || value.type === 'outdated') return true;
+  if (value.type === 'origin') return typeof value.origin === 'string';
   if (value.type === 'run-status') return value.run === undefined || isRecord(value.run);
   const needed = {
     project: 'project',
@@ -134,4 +154,16 @@ export function isToPage(value: unknown): value is ToPage {
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The project and test item that a result belongs to. */
+export interface ResultOrigin {
+  /** URI of the project's folder. */
+  readonly root: string;
+  /** The id of the result's item in the Testing view. Empty for a saved history without a drill file. */
+  readonly item: string;
+  /** When the run started, in milliseconds since 1970. */
+  readonly ranAt?: number;
+  /** Set if the page shows an older result. Explains why the latest run did not replace it. */
+  readonly outdated?: string;
 }

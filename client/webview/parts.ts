@@ -22,10 +22,6 @@ export function outdatedNotice(why: string | undefined): TemplateResult {
   return html`<div role="status">${why ? html`<p class="callout caution">${toneIcon('caution')} This page shows an earlier run. ${why}</p>` : nothing}</div>`;
 }
 
-export function verifyButton(ask: (request: { readonly type: 'verify-fix' }) => void, isRunning: boolean): TemplateResult {
-  return html`<vscode-button secondary ?disabled=${isRunning} @click=${() => ask({ type: 'verify-fix' })}>Verify my fix</vscode-button>`;
-}
-
 export function section(heading: string, content: unknown): TemplateResult {
   return html`<section><h2>${heading}</h2>${content}</section>`;
 }

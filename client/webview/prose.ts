@@ -1,10 +1,11 @@
 /** Renders messages, lists and tables. Strings are rendered as text, never as HTML. */
-import { html, type TemplateResult } from 'lit';
-import { rewordForEditor } from './wording';
 
-/** Rewords the text for the editor, and wraps backtick spans in `<code>`. */
+import { html, type TemplateResult } from 'lit';
+import { forEditor } from '../../core/lab/advice';
+
+/** Wraps code spans in `<code>`. A span that names a command of Netsplit becomes its name in the editor. */
 export function prose(text: string): readonly (string | TemplateResult)[] {
-  return rewordForEditor(text)
+  return forEditor(text)
     .split('`')
     .map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part));
 }

@@ -1,8 +1,9 @@
 /** The shared logic of the diagnosis, race and drill pages: renders the result that the extension sends, and persists it across reloads. */
 import { html, render, type TemplateResult } from 'lit';
 import { connectToExtension, type ExtensionChannel } from './host';
-import type { ResultType, RunStatus } from './messages';
-import { runStatusNotice, runStatusPage } from './run-status';
+import { type ResultType, type RunStatus, reloadedText } from './messages';
+import type { NextStepText } from './next-step';
+import { nextStepView, runStatusNotice, runStatusPage } from './run-status';
 
 interface ResultPage<Shown> {
   readonly type: ResultType;
@@ -13,17 +14,28 @@ interface ResultPage<Shown> {
   readonly arrivesUnasked: boolean;
 }
 
-export function startResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked }: ResultPage<Shown>): void {
+export function startResultPage<Shown extends { readonly outdated?: string | undefined }>(
+  root: HTMLElement,
+  { type, isShown, view, arrivesUnasked }: ResultPage<Shown>,
+): void {
   let shown: Shown | undefined;
   /** Not persisted, because a window reload ends the run. */
   let run: RunStatus | undefined;
+  let step: NextStepText | undefined;
+  /** A page that loads with a result cannot know the files, so it counts as out of date until the extension has answered. */
+  let outdated: { readonly result?: string | undefined; readonly run?: string | undefined } = { result: reloadedText };
   let hasChat = false;
   const assistantButton = html`<vscode-button secondary @click=${() => line.say({ type: 'ask-assistant' })}>Investigate with the assistant</vscode-button>`;
 
   function draw(): void {
-    const status = run && (shown ? runStatusNotice : runStatusPage)(run, line.say);
+    const status = run && (shown ? runStatusNotice : runStatusPage)(run, line.say, outdated.run);
+    const marked = shown && { ...shown, outdated: shown.outdated ?? outdated.result };
     render(
-      [status, shown && view(shown, line.say, run !== undefined && run.state !== 'ended', hasChat ? assistantButton : undefined)],
+      [
+        step && nextStepView(step, line.say),
+        status,
+        marked && view(marked, line.say, run !== undefined && run.state !== 'ended', hasChat ? assistantButton : undefined),
+      ],
       root,
     );
   }
@@ -31,10 +43,15 @@ export function startResultPage<Shown>(root: HTMLElement, { type, isShown, view,
   const line: ExtensionChannel = connectToExtension((message) => {
     if (message.type === 'run-status') {
       run = message.run;
+      step = message.step;
       hasChat = message.hasChat === true;
       draw();
       if (run?.verification) window.scrollTo(0, 0);
       return;
+    }
+    if (message.type === 'outdated') {
+      outdated = message;
+      return draw();
     }
     if (message.type !== type || !isShown(message.shown)) return;
     shown = message.shown;
@@ -45,6 +62,7 @@ export function startResultPage<Shown>(root: HTMLElement, { type, isShown, view,
   });
   const kept = line.loadState();
   if (isShown(kept)) shown = kept;
+  else outdated = {};
   draw();
   line.say({ type: 'ready' });
 }

@@ -15,12 +15,14 @@ const toneByVerdict: Readonly<Record<Verification['verdict'], Tone>> = {
 export function verificationView(
   { verdict, conclusion, reasons, against, checks }: Verification,
   ask: (request: VerdictRequest) => void,
+  isOutdated = false,
 ): TemplateResult {
+  const tone = isOutdated ? 'caution' : toneByVerdict[verdict];
   const reasonView = ({ message, path, line = 1 }: Verification['reasons'][number]) =>
     html`<p>${prose(message)} ${path === undefined ? nothing : linkButton({ ask }, `${path}:${line}`, { type: 'open-reason', path, line })}</p>`;
   const rows = checks.map(({ name, before, after }) => [name, before, after]);
-  return html`<div class="callout ${toneByVerdict[verdict]}" role="status">
-      <p>${toneIcon(toneByVerdict[verdict])} <strong>${prose(conclusion)}</strong></p>
+  return html`<div class="callout ${tone}" role="status">
+      <p>${toneIcon(tone)} <strong>${prose(conclusion)}</strong></p>
       ${reasons.map(reasonView)}
     </div>
     ${rows.length > 0 ? table('The results before and after your change', ['What ran', against, 'Working tree'], rows) : nothing}`;

@@ -13,9 +13,9 @@ import { isKeyedByCallers, isRunByOneServer, type WriteTarget } from './stores/s
 import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
-  | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
+  | { readonly unless: 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | {
-      readonly unless: 'no row is written with it' | 'no other request asks for it' | 'its owner changes it';
+      readonly unless: 'the entry expires' | 'no row is written with it' | 'no other request asks for it' | 'its owner changes it';
       readonly cache: string;
       readonly change: CallSite;
     }
@@ -53,8 +53,10 @@ function keyOfCondition(condition: Condition): string {
     return `${summaryKeyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
-  // The key omits the position and arguments, so calls of the same function in one clause share an answer.
-  return `${unless} ${condition.cache} ${summaryKeyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
+  // The key omits the position, so calls of the same function in one clause share an answer. Only an expiry depends on their arguments.
+  const { calls, clause, args } = stepAt(condition.change);
+  const given = unless === 'the entry expires' ? args.map(({ constant, template }) => constant ?? template).join() : '';
+  return `${unless} ${condition.cache} ${summaryKeyOf(condition.change.function)} ${calls} ${clause} ${given}`;
 }
 
 function toConditionResult({ holds, because, shows, at }: ConditionEvidence): ConditionResult {
@@ -64,8 +66,8 @@ function toConditionResult({ holds, because, shows, at }: ConditionEvidence): Co
 
 function evaluateCondition(code: Code, condition: Condition): ConditionEvidence {
   switch (condition.unless) {
-    case 'the cache expires':
-      return expiresOrIsShared(code, condition.cache);
+    case 'the entry expires':
+      return expiresOrIsShared(code, condition.cache, condition.change);
     case 'the cache holds no rows':
       return holdsNoRows(code, condition.cache);
     case 'other nodes renew the cache':

@@ -6,7 +6,8 @@
 import { localStateOf } from '../analysis/servers/local-state';
 import { type Server, serversIn } from '../analysis/servers/servers';
 import type { Code } from '../analysis/summaries/project-code';
-import { registryServerModules } from '../libraries/functions';
+import { localStateDrillNames } from '../lab/two-nodes';
+import { registryServerModules, sharedStoreModules } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import { sampleTexts } from './drafted-call';
 import { type Draft, indented, isAlias, todo } from './placeholders';
@@ -54,7 +55,7 @@ const raiseComment = 'A `raise` makes the drill inconclusive.';
 /** For a starter that takes the key. */
 const oneProcessDrill = (module: string): Draft =>
   drillOf(
-    `${module} is one process for each key`,
+    `${module} ${localStateDrillNames.duplicated}`,
     [
       'start(:a, key())',
       'first = running()',
@@ -75,7 +76,7 @@ const oneProcessDrill = (module: string): Draft =>
 /** For a starter that makes the key, or cannot be called twice. */
 const foundElsewhereDrill = (module: string, start: string, key: string): Draft =>
   drillOf(
-    `${module} is found from another node`,
+    `${module} ${localStateDrillNames.notFound}`,
     [
       key.includes('created') ? `{created, _pids} = ${start}` : start,
       `key = ${key}`,
@@ -109,9 +110,10 @@ const healDrill = (module: string): Draft =>
   drillOf(
     `${module} outlives a younger copy at a heal`,
     [
+      'on([:a, :b], trace_stores())',
       '{_, on_a} = start(:a, key())',
       '{_, on_b} = start(:b, other_key())',
-      'older = Enum.reject(on_a ++ on_b, &on(node(&1), in_syn_or_horde?(&1)))',
+      'older = Enum.reject(on_a ++ on_b, &on(node(&1), in_syn_or_horde?(&1) and loaded_state?(&1)))',
       'first = running()',
       '',
       'cut(:a)',
@@ -127,7 +129,7 @@ const healDrill = (module: string): Draft =>
       'assert replaced == [],',
       `       "The heal kept the younger ${module}. This drill suits state that lives only in the process, and can be deleted otherwise"`,
     ],
-    ['Two libraries choose the survivor themselves. Their processes are exempt, and must reload their state.'],
+    ['Two libraries choose the survivor themselves. Their processes are exempt if they load their state from a store.'],
   );
 
 const commonHelpers = ({ module, isAgent }: Server, argument: string): readonly string[] => [
@@ -169,5 +171,20 @@ const libraryHelper = [
   '  |> Enum.flat_map(&elem(&1, 1))',
   '  |> Enum.filter(&(is_pid(&1) and node(&1) == node()))',
   `  |> Enum.any?(&(elem(:proc_lib.translate_initial_call(&1), 0) in [${registryServerModules.join(', ')}]))`,
+  'end',
+  '',
+  'defp trace_stores do',
+  `  for store <- [${sharedStoreModules.join(', ')}],`,
+  '      Code.ensure_loaded?(store),',
+  '      do: :erlang.trace_pattern({store, :_, :_}, true, [])',
+  '',
+  '  tracer = spawn(fn -> Process.sleep(:infinity) end)',
+  '  Process.register(tracer, :store_calls)',
+  '  :erlang.trace(:new_processes, true, [:call, :arity, tracer: tracer])',
+  'end',
+  '',
+  '# The process may load its state after `init`.',
+  'defp loaded_state?(pid) do',
+  '  give_time(fn -> List.keymember?(elem(Process.info(Process.whereis(:store_calls), :messages), 1), pid, 1) end) != nil',
   'end',
 ];

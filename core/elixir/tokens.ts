@@ -1,6 +1,6 @@
 /** Reads Elixir that has no IR: files that are not parsed, the contents of `quote`, and code that an edit is building. */
 
-import { applyEdits, type Range } from '../text/positions';
+import { applyEdits, type Range, type TextEdit } from '../text/positions';
 import { matchDelimiters } from './delimiters';
 
 /** The `line_length` of `mix format` unless a project sets one. */
@@ -51,19 +51,17 @@ export const withMaskedLiterals = (text: string): string =>
     literalRangesIn(text).map((range) => ({ range, newText: (text[range.start] === '#' ? ' ' : 'x').repeat(range.end - range.start) })),
   );
 
-/** A name, number or group, followed by any fields, calls and lookups. `()` stands for a string or a pair of brackets. */
-const termPattern = /^\^?(?:&\d+|[@:%]?(?:\w+[?!]?|\(\)))(?:\.\w+[?!]?|\.?\(\))*$/;
+/** Replaces each outermost string, bracket and block with `(___)` of the same length, so that offsets stay valid. */
+export function withMaskedGroups(code: string): string {
+  const masks: TextEdit[] = [];
+  matchDelimiters(code, (kind, start, end, depth) => {
+    if (depth === 0 && kind !== 'comment') masks.push({ range: { start, end }, newText: `(${'_'.repeat(end - start - 2)})` });
+  });
+  return applyEdits(code, masks);
+}
+
+/** A name, number or group, followed by any fields, calls and lookups. `(_)` stands for a string or a pair of brackets. */
+const termPattern = /^\^?(?:&\d+|[@:%]?(?:\w+[?!]?|\(_*\)))(?:\.\w+[?!]?|\.?\(_*\))*$/;
 
 /** Whether the code is certainly one term, which no operator next to it can split. */
-export function isSingleTerm(code: string): boolean {
-  const groups: Range[] = [];
-  matchDelimiters(code, (kind, start, end, depth) => {
-    if (depth === 0 && kind !== 'comment') groups.push({ start, end });
-  });
-  return termPattern.test(
-    applyEdits(
-      code,
-      groups.map((range) => ({ range, newText: '()' })),
-    ),
-  );
-}
+export const isSingleTerm = (code: string): boolean => termPattern.test(withMaskedGroups(code));

@@ -56,7 +56,12 @@ export function answerOf<Answer>(memo: Memo<Answer>): Answer {
 }
 
 /** Runs `work` without recording its reads. The caller must record a more precise read instead. */
-export const withoutRecording = <Answer>(work: () => Answer): Answer => memoOf(work).answer;
+export function withoutRecording<Answer>(work: () => Answer): Answer {
+  const start = pendingReads.length;
+  const { answer } = withCap(work);
+  pendingReads.length = start;
+  return answer;
+}
 
 /** Returns the cached answer for `key`, computing it with `work` on a miss. */
 export function memoIn<Key, Answer>(

@@ -5,6 +5,7 @@ import { joinWithAnd } from '../text/words';
 
 interface Undecided {
   readonly reason?: string;
+  readonly reasonForAnyCall?: string;
 }
 
 /** Returns e.g. ` (ArgumentError, after using the fake Shop.Bank)`, for the first line of a reason. */
@@ -12,18 +13,26 @@ export function exceptionRemark({ raised, fakes = [] }: { readonly raised: strin
   return ` (${raised}${fakes.length > 0 ? `, after using the ${fakes.length > 1 ? 'fakes' : 'fake'} ${joinWithAnd(fakes)}` : ''})`;
 }
 
-/** Replaces the function or action that a reason begins with, so that reasons which differ only in that name are equal. */
-export const withoutCallName = (reason: string): string => reason.replace(/^(?:[A-Z]\w*\.)+[a-z_]\w*[?!]?(?:\/\d+)?(?= )/, 'a call');
+/**
+ * Words a reason about one call, also with `a call` for its function, so that scenarios which differ only in that function can share it.
+ * `predicate` follows the call's name.
+ */
+export function reasonAbout(name: string, predicate: string): Required<Undecided> {
+  const anyCall = name.replace(/^(?:[A-Z]\w*\.)+[a-z_]\w*[?!]?(?:\/\d+)?(?= |$)/, 'a call');
+  return { reason: `${name} ${predicate}`, reasonForAnyCall: `${anyCall} ${predicate}` };
+}
 
 export const firstLineOf = (reason: string): string => reason.split('\n')[0] ?? '';
 
 /** Counts the scenarios' reasons by their first line, the commonest first. A reason that several calls share names none of them. */
 export function sharedReasons(results: readonly Undecided[]): readonly { reason: string; count: number }[] {
-  const reasons = results.flatMap((result) => result.reason ?? []);
-  return [...groupBy(reasons, (reason) => withoutCallName(firstLineOf(reason))).values()]
+  const reasons = results.flatMap(({ reason, reasonForAnyCall }) =>
+    reason === undefined ? [] : { reason, shared: reasonForAnyCall ?? reason },
+  );
+  return [...groupBy(reasons, ({ shared }) => firstLineOf(shared)).values()]
     .map((group) => {
-      const [first] = group;
-      return { reason: new Set(group.map(firstLineOf)).size > 1 ? withoutCallName(first) : first, count: group.length };
+      const [{ reason, shared }] = group;
+      return { reason: group.some((other) => firstLineOf(other.reason) !== firstLineOf(reason)) ? shared : reason, count: group.length };
     })
     .sort((x, y) => y.count - x.count);
 }

@@ -11,6 +11,9 @@ export const mcpVariablesName = 'NETSPLIT_MCP_ENV';
 export const mcpShellName = 'NETSPLIT_MCP_SHELL';
 export type ShellReply = { readonly variables: Variables } | { readonly error: string };
 
+/** The variable in which VS Code and the MCP server name themselves to the command that they start. */
+export const frontEndName = 'NETSPLIT_FRONT_END';
+
 /** The variable that carries a project's `NODE_OPTIONS` past the Node that runs a command. */
 export const projectNodeOptionsName = 'NETSPLIT_NODE_OPTIONS';
 

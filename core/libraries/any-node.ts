@@ -54,6 +54,11 @@ export const localHandles = anyOf(
   'Regex.(re)?compile!?|:re.compile|:binary.compile_pattern|:crypto.*_init|:rand.seed*|Stream.*|IO.(bin)?stream|Function.capture',
 );
 
+/** The calls that use the disk, the tables or the subscribers of their own node. */
+export const localCalls = anyOf(
+  '(File|:file|:dets|:ets|:persistent_term|:counters|:atomics|Registry).*|*.(local|direct)_broadcast*|:pg.get_local_members',
+);
+
 /** What each node counts for itself. */
 export const localCounts = anyOf(
   '(System|:erlang).(unique_integer|monotonic_time)|:ets.(update_counter|info)|:(counters|atomics).(get|add_get|sub_get)',
@@ -65,6 +70,17 @@ export const bootInputs = anyOf(
   '(Application|System).(get|fetch|compile)_env*|Application.spec|(Config|Dotenvy).*|File.(read|stream|ls|exists|dir)*|:file.consult',
   ':ets.(lookup|match|select|tab2list)*|:persistent_term.get',
 );
+
+const nodeWords =
+  /(?:^|_)(?:HOSTNAME|NODE|POD|MACHINE|INSTANCE|REPLICA|DYNO|ALLOC|CONTAINER|REGION|ZONE|SHARD|ORDINAL|RANK|ROLE|LEADER|PRIMARY|LOCAL|SELF)(?:_|$)/;
+const sharedWords =
+  /(?:^|_)(?:MAX|MIN|DEFAULT|ENABLE|DISABLE)_|(?:^|_)(?:SECRET|KEY(?:_BASE|_ID)?|TOKEN|PASS(?:WORD)?|SALT|UR[LI]|DSN|BUCKET|SIZE|LIMIT|TTL|TIMEOUT|INTERVAL|DURATION|MS|SECONDS|MINUTES|ENV|(?:PHX|SMTP)_\w+|CLIENT_ID)$/;
+
+/** Whether the name of an environment variable shows a value of one node, such as its region. */
+export const isNodeVariable = (name: string): boolean => nodeWords.test(name);
+
+/** Whether the name of an environment variable shows a setting of the whole deployment: a credential, a service or a limit. */
+export const isSharedVariable = (name: string): boolean => sharedWords.test(name) && !nodeWords.test(name);
 
 const freshResults = anyOf(
   ':rand.*|:crypto.(*rand*|generate_key)|Enum.(random|shuffle|take_random)|(Bcrypt|Argon2).*',

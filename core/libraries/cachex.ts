@@ -1,5 +1,5 @@
 /** Cachex, whose caches are local to a node by default. The description below also covers ETS. */
-import type { Library, LibraryFunctionTable, Packages } from './library';
+import type { Library, LibraryFunction, LibraryFunctionTable, Packages } from './library';
 import { type AnyCondition, localCopyPreset, type PartKind } from './part';
 
 export const cachex: Library = {
@@ -15,16 +15,23 @@ export const cachex: Library = {
 
 const atomicAlternative = '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`';
 
+/** The fills that take an entry's own expiry. Cachex uses its default for anything but an integer, also for `:infinity`. */
+const fillsWith = (expiry: Pick<LibraryFunction, 'ttl' | 'before'>): LibraryFunctionTable => [
+  ['Cachex', 'fills cache', 'put', { store: 0, key: 1, value: 2, atomic: atomicAlternative, ...expiry }],
+  ['Cachex', 'fills cache', 'put_many', { store: 0, value: 1, ...expiry }],
+  ['Cachex', 'fills cache', 'fetch', { store: 0, value: 2, onMiss: true, ...expiry }],
+];
+
 export const functions: LibraryFunctionTable = [
   ['Cachex', 'starts cache', 'start_link start', { store: 0 }],
   ['Cachex', 'reads cache', 'get', { store: 0, key: 1 }],
   ['Cachex', 'reads cache', 'exists?', { store: 0 }],
-  ['Cachex', 'fills cache', 'put update', { store: 0, key: 1, value: 2, atomic: atomicAlternative }],
-  ['Cachex', 'fills cache', 'put_many', { store: 0, value: 1 }],
+  ...fillsWith({ ttl: 'expire' }),
+  ...fillsWith({ ttl: 'ttl', before: ['cachex', '4.0'] }),
+  ['Cachex', 'fills cache', 'update', { store: 0, key: 1, value: 2, atomic: atomicAlternative }],
   ['Cachex', 'clears cache', 'del clear reset', { store: 0 }],
   ['Cachex', 'clears cache', 'take', { store: 0, key: 1 }],
   ['Cachex', 'fills cache', 'get_and_update', { store: 0, value: 2 }],
-  ['Cachex', 'fills cache', 'fetch', { store: 0, value: 2, onMiss: true }],
   ['Cachex', 'isolates', 'transaction'],
   ['Cachex', 'sets expiry', 'expire'],
 ];

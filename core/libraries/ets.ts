@@ -50,3 +50,6 @@ export const parts: readonly PartKind[] = [
 ];
 
 export const storesWithOwnRule = [':ets'];
+
+/** The second argument of each is the target. */
+export const fileCopyFunctions: readonly string[] = ['cp', 'copy', 'rename'].flatMap((name) => [`File.${name}`, `File.${name}!`]);

@@ -4,7 +4,9 @@ import * as clocks from './clocks';
 import * as conCache from './con-cache';
 import * as cubdb from './cubdb';
 import * as deltaCrdt from './delta-crdt';
+import * as durableServer from './durable-server';
 import * as ecto from './ecto';
+import * as ekv from './ekv';
 import * as erlang from './erlang';
 import * as etcd from './etcd';
 import * as ets from './ets';
@@ -12,6 +14,7 @@ import * as exAws from './ex-aws';
 import * as flyRpc from './fly-rpc';
 import * as genRpc from './gen-rpc';
 import * as global from './global';
+import * as group from './group';
 import * as hammer from './hammer';
 import * as hashRings from './hash-rings';
 import * as highlander from './highlander';
@@ -57,7 +60,9 @@ export const libraries: readonly LibraryFile[] = [
   conCache,
   cubdb,
   deltaCrdt,
+  durableServer,
   ecto,
+  ekv,
   erlang,
   etcd,
   ets,
@@ -65,6 +70,7 @@ export const libraries: readonly LibraryFile[] = [
   flyRpc,
   genRpc,
   global,
+  group,
   hammer,
   hashRings,
   highlander,

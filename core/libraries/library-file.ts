@@ -27,5 +27,14 @@ export interface LibraryFile {
    * Plugs and children that can store sessions on one node. Sessions count as node-local if the `store:` option equals `store`, or if none
    * of the options or settings listed in `unless` is set. `below` is the config key that those settings are nested under.
    */
-  readonly sessions?: Readonly<Record<string, { advice: string; store?: string; unless?: readonly string[]; below?: string }>>;
+  readonly sessions?: Readonly<Record<string, SessionStore>>;
+}
+
+export interface SessionStore {
+  readonly advice: string;
+  readonly store?: string;
+  readonly unless?: readonly string[];
+  readonly below?: string;
+  /** For a child that holds sessions once the setting `chosenBy` names it, and shares them only with the nodes in its option `option`. */
+  readonly peers?: { readonly chosenBy: string; readonly option: string };
 }

@@ -148,6 +148,10 @@ export interface LibraryFunction {
   readonly onMiss?: true;
   /** Set if the function overwrites the value at `key`: the atomic alternative to recommend for a read followed by this write. */
   readonly atomic?: string;
+  /** The option, or the field of an item, with which one entry overrides the cache's time to live. It is in milliseconds. */
+  readonly ttl?: string;
+  /** Whether `ttl` may be `:infinity`. */
+  readonly takesInfinity?: true;
   /** Whether the store is typically written only once, at startup. */
   readonly writtenOnce?: true;
   /**

@@ -14,13 +14,15 @@ export const nebulex: Library = {
   references: ['https://hexdocs.pm/nebulex', 'https://hexdocs.pm/cachex'],
 };
 
+const ownTtl = { ttl: 'ttl', takesInfinity: true } as const;
+
 export const functions: LibraryFunctionTable = [
   ['Nebulex.Cache', 'reads cache', 'get fetch get_all has_key?'],
-  ['Nebulex.Cache', 'fills cache', 'put put_new replace', { value: 1 }],
-  ['Nebulex.Cache', 'fills cache', 'put_all put_new_all', { value: 0 }],
-  ['Nebulex.Cache', 'fills cache', 'get_or_store fetch_or_store', { value: 1, onMiss: true }],
-  ['Nebulex.Cache', 'fills cache', 'get_and_update', { value: 1 }],
-  ['Nebulex.Cache', 'fills cache', 'update', { value: 2 }],
+  ['Nebulex.Cache', 'fills cache', 'put put_new replace', { value: 1, ...ownTtl }],
+  ['Nebulex.Cache', 'fills cache', 'put_all put_new_all', { value: 0, ...ownTtl }],
+  ['Nebulex.Cache', 'fills cache', 'get_or_store fetch_or_store', { value: 1, onMiss: true, ...ownTtl }],
+  ['Nebulex.Cache', 'fills cache', 'get_and_update', { value: 1, ...ownTtl }],
+  ['Nebulex.Cache', 'fills cache', 'update', { value: 2, ...ownTtl }],
   ['Nebulex.Cache', 'clears cache', 'delete delete_all take flush'],
 ];
 

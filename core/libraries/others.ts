@@ -18,3 +18,6 @@ export const coordinating =
 
 /** Matches the `coordinating` packages that never connect nodes themselves. */
 export const neverConnecting = /(?:^|_|^lib)(?:locks?|crdts?|ring|e?redis|redix)(?:_|$)|^(?:fun_with_flags|commanded|amnesia|erlzk)$/;
+
+/** Library modules with an everyday name. If the project defines one itself, a call means that module. */
+export const everydayModules: ReadonlySet<string> = new Set(['Group']);

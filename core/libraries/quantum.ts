@@ -25,3 +25,7 @@ export const parts: readonly PartKind[] = [
 
 /** With `:cluster`, this run strategy picks any connected node, including hidden ones. */
 export const randomStrategy = 'Quantum.RunStrategy.Random';
+export const localStrategy = 'Quantum.RunStrategy.Local';
+
+export const quantumName = 'Quantum';
+export const schedulerModules: readonly string[] = [quantumName, 'Quantum.Scheduler'];

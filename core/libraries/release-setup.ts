@@ -4,6 +4,8 @@ export interface ReleaseSetup {
   readonly nodes: readonly ReleaseNode[];
   /** The paths of all deployment files. */
   readonly paths: readonly string[];
+  /** The release templates that git ignores, whether or not they exist. They get no edit. */
+  readonly ignoredPaths?: readonly string[];
   /** The manifests that doctor leaves out because it cannot parse them. */
   readonly unparsedPaths?: readonly string[];
   /** The deployment files that doctor does not read, or cannot tie to a release. */
@@ -22,21 +24,8 @@ export interface ReleaseSetup {
   readonly elixirPins?: readonly ElixirPin[];
   /** The releases in mix.exs, each with the applications of the umbrella that it is known to lack. */
   readonly releases?: readonly { readonly name: string; readonly foreignApps: readonly string[] }[];
-  readonly application?: ApplicationOutline | undefined;
   /** The largest number of nodes that the review states. A minimum is no such number. */
   readonly nodeCount?: NodeCount | undefined;
-}
-
-/** The application in the wizard's folder. */
-export interface ApplicationOutline {
-  /** The packages that its mix.exs lists. */
-  readonly dependencies: readonly string[];
-  /** Those that any mix.exs of its umbrella lists. */
-  readonly umbrellaDependencies?: readonly string[];
-  /** The file of its callback module and, after it, those that list the children below. */
-  readonly supervisors: readonly string[];
-  /** Set if each `Phoenix.PubSub` of the project has an adapter other than distributed Erlang, such as Redis. */
-  readonly hasPubSubAdapter?: true;
 }
 
 export interface NodeCount {
@@ -84,30 +73,30 @@ export type HostForm = 'address' | 'long' | 'short' | 'unknown';
 
 /** One release in one environment. Here and below, a value is undefined if it is missing, computed, or comes from a template. */
 export interface ReleaseNode {
-  readonly release: string | undefined;
+  readonly release?: string | undefined;
   /** The applications of the umbrella that this release lacks, if mix.exs tells. */
   readonly foreignApps?: readonly string[] | undefined;
   /** The path of `env.sh.eex`, whether or not it exists. */
   readonly script: string;
   /** The file that keeps that script from running: it starts Mix, or builds the release without `rel`. */
-  readonly scriptIgnoredBy: string | undefined;
+  readonly scriptIgnoredBy?: string | undefined;
   readonly image?: ImageContents | undefined;
   /** Only `mix release` reads `env.sh.eex` and the `RELEASE_` variables. */
   readonly startedBy: 'release' | 'mix' | 'distillery';
   /** Whether the files show all of the node's environment, so that a variable which they lack is unset. */
   readonly isComplete: boolean;
   /** The path of `bin/RELEASE` in the container, if its command shows it. */
-  readonly executable: string | undefined;
+  readonly executable?: string | undefined;
   /** The name that a file gives to the node. */
-  readonly name: NodeName | undefined;
+  readonly name?: NodeName | undefined;
   readonly identity: NodeIdentity;
-  readonly distribution: { readonly path: string; readonly mode: string | undefined } | undefined;
+  readonly distribution?: { readonly path: string; readonly mode: string | undefined } | undefined;
   /** The file that selects IPv6. */
-  readonly ipv6: string | undefined;
+  readonly ipv6?: string | undefined;
   /** The place that sets the cookie, or names a source that may. */
-  readonly cookie: FilePlace | undefined;
+  readonly cookie?: FilePlace | undefined;
   /** `secret` and `literal` only if all nodes of the environment have that one. `build` is the cookie that `mix release` generates. */
-  readonly cookieSource: 'secret' | 'literal' | 'build' | undefined;
+  readonly cookieSource?: 'secret' | 'literal' | 'build' | undefined;
   readonly variables: readonly (readonly [name: string, path: string])[];
   /** The absolute paths in variables that end in `_DIR`. No other value is exposed, since it may be a secret. */
   readonly directories: Readonly<Record<string, string>>;
@@ -116,7 +105,7 @@ export interface ReleaseNode {
   readonly remarks: readonly FormationRemark[];
   readonly discovery: readonly Discovery[];
   /** Only a container that the files show to run the release. */
-  readonly container: ReleaseContainer | undefined;
+  readonly container?: ReleaseContainer | undefined;
   /** The one Compose service that runs the release, if nothing else deploys it. It may be for a laptop, so no file is written for it. */
   readonly loneService?: ReleaseContainer | undefined;
   /** The flag that fixes the distribution port for `bin/RELEASE rpc` too. */
@@ -239,9 +228,7 @@ export interface ReleasePod {
 /** What `check` and doctor would say after a change, as sentences with their places. */
 export interface ChangeOutlook {
   /** The new errors and warnings in the changed files and in those that connect the nodes, other than the obstacles. */
-  readonly findings: readonly string[];
-  /** The rule and the place of each of `findings`. */
-  readonly origins: readonly (FilePlace & { readonly rule: string })[];
+  readonly findings: readonly (FilePlace & { readonly rule: string; readonly text: string })[];
   /** Doctor's contradictions. `message` is `text` without the place and the rule. */
   readonly obstacles: readonly { readonly text: string; readonly isNew: boolean; readonly rule: string; readonly message: string }[];
   /** Whether the change adds the first sign of a cluster, which turns on rules for code that was not checked. */

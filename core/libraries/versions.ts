@@ -1,36 +1,29 @@
 /** Parses `mix.lock`, and compares versions and Mix requirements. */
+import { groupBy } from '../text/collections';
+
+/** The entries of a `mix.lock`, each with the text after its `:hex,` or `:git,`. Of two with one name, the first counts. */
+function lockEntriesIn(text: string): readonly (readonly [name: string, isHex: boolean, body: string])[] {
+  const code = text.replace(/^[ \t]*#.*/gm, '');
+  // Mix writes `"ra": {:hex, …}` on one line; `mix format` removes the quotes and breaks the line.
+  const heads = [...code.matchAll(/(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,\s*/g)];
+  const entries = heads.map(
+    ({ 0: head, 1: quoted, 2: bare = '', 3: kind, index }, at) =>
+      [quoted ?? bare, kind === 'hex', code.slice(index + head.length, heads[at + 1]?.index)] as const,
+  );
+  return [...groupBy(entries, ([name]) => name).values()].map(([first]) => first);
+}
 
 /** Maps each dependency in a `mix.lock` to its version. The version is undefined for a Git dependency without a version tag. */
 export function readLockedVersions(text: string): ReadonlyMap<string, string | undefined> {
-  const versions = new Map<string, string | undefined>();
-  // Mix writes `"ra": {:hex, …}` on one line; `mix format` removes the quotes and breaks the line.
-  const entry = /(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,\s*/g;
-  const code = text.replace(/^[ \t]*#.*/gm, '');
-  for (const match of code.matchAll(entry)) {
-    const [whole, quoted, bare = '', kind] = match;
-    const name = quoted ?? bare;
-    if (versions.has(name)) continue;
-    const rest = code.slice(match.index + whole.length, match.index + whole.length + 500);
-    const version =
-      kind === 'hex'
-        ? /^:(?:"[^"]*"|\w+)\s*,\s*"([^"]+)"/.exec(rest)?.[1]
-        : /^"[^"]*"\s*,\s*"[^"]*"\s*,\s*\[[^\]]*\btag:\s*"v?(\d+\.\d[^"]*)"/.exec(rest)?.[1];
-    versions.set(name, version);
-  }
-  return versions;
+  const [hex, git] = [/^:(?:"[^"]*"|\w+)\s*,\s*"([^"]+)"/, /^"[^"]*"\s*,\s*"[^"]*"\s*,\s*\[[^\]]*\btag:\s*"v?(\d+\.\d[^"]*)"/];
+  return new Map(lockEntriesIn(text).map(([name, isHex, body]) => [name, (isHex ? hex : git).exec(body.slice(0, 500))?.[1]]));
 }
 
 /** Maps each locked package to its non-optional dependencies. These are undefined for a Git package, because the lock omits them. */
 export function readLockedDependencies(text: string): ReadonlyMap<string, readonly string[] | undefined> {
-  const code = text.replace(/^[ \t]*#.*/gm, '');
-  const entries = [...code.matchAll(/(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,/g)];
-  return new Map(
-    entries.map(({ 0: head, 1: quoted, 2: bare = '', 3: kind, index }, at) => {
-      const body = code.slice(index + head.length, entries[at + 1]?.index);
-      const required = [...body.matchAll(/\{:(\w{1,200}),([^{}]{0,500})\}/g)].filter(([, , rest]) => !rest?.includes('optional: true'));
-      return [quoted ?? bare, kind === 'hex' ? required.map(([, name = '']) => name) : undefined];
-    }),
-  );
+  const requiredIn = (body: string) =>
+    [...body.matchAll(/\{:(\w{1,200}),([^{}]{0,500})\}/g)].flatMap(([, name = '', rest]) => (rest?.includes('optional: true') ? [] : name));
+  return new Map(lockEntriesIn(text).map(([name, isHex, body]) => [name, isHex ? requiredIn(body) : undefined]));
 }
 
 /** Compares dotted versions number by number: negative, zero or positive. */

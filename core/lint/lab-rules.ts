@@ -65,6 +65,12 @@ const labRuleMetadata: readonly Omit<Rule, 'triggers' | 'check'>[] = [
     severity: 'error',
   },
   {
+    id: 'drill-crash-on-two-nodes',
+    summary: 'The application raises or exits when two nodes serve the steps of a test that passes on one.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
     id: 'drill-dead-node-listed',
     summary: 'The observed value still names a node that is gone.',
     category: 'availability',

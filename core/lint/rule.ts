@@ -68,6 +68,8 @@ export interface Rule {
    * which wrappers are inlined.
    */
   readonly readsSummaries?: true;
+  /** Set this if the rule uses `Context.previous`. With `--changed-since`, the files that trigger it are not cached. */
+  readonly readsPrevious?: true;
   /**
    * Shows a finding in inlined code at the wrapper's or constant's definition, if that is in the same file. The default is the call site.
    */
@@ -98,8 +100,8 @@ export interface Triggers {
   /** An extra condition that needs the project. If it returns false, the rule skips the file. Ignored when there is no project. */
   when?(file: UnparsedFile, project: ProjectFacts): boolean;
   /**
-   * Replaces the other triggers, for a rule whose findings have no word in common. The rule runs on all Elixir files of a project that
-   * meets this condition, and on no other file. Few projects should meet it, since all their files are parsed.
+   * For findings that have no word in common: the rule runs on all Elixir files of a project that meets this condition, so `when` must
+   * reject such a project. Few projects should meet it, since all their files are parsed.
    */
   everyFileIf?(project: ProjectFacts): boolean;
 }
@@ -224,6 +226,8 @@ export interface RelatedPlace {
   readonly path?: string;
   /** Set if the finding's advice is to change this place, and not its own. */
   readonly isToEdit?: true;
+  /** Set for a place in a file that git ignores. Reports do not quote its line. */
+  readonly isIgnored?: true;
 }
 
 /** Why a finding has no edit, in one sentence, with the code that prevents an edit if there is any. */

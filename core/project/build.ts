@@ -30,6 +30,7 @@ export interface ProjectInput {
   readonly texts: ReadonlyMap<string, string>;
   /** The project's Elixir files. */
   readonly sources: Sources;
+  readonly ignored?: ProjectFacts['ignored'];
 }
 
 /** Builds the project's facts. A missing or malformed file leaves the affected facts unknown. */
@@ -94,6 +95,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
       ),
     ),
     deploymentFiles,
+    ignored: input.ignored ?? new Set<string>(),
     neighbours: [...input.texts].flatMap(([path, text]) => (isSiblingMixFile(path) ? text : [])),
     templates: new Map([...input.texts].filter(([path]) => isTemplate(path))),
     textOf(path: string) {

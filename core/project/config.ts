@@ -8,13 +8,14 @@ import type { Call, Expr } from '../elixir/ir';
 import { noteCap } from '../incremental/caps';
 import { isOneOf } from '../text/one-of';
 import { directoryOf, normalisePath } from '../text/paths';
-import type { Range } from '../text/positions';
+import { contains, type Place, type Range } from '../text/positions';
 import {
   type Environments,
   environmentBit,
   environmentsAt,
   environmentsOfPath,
   everyEnvironment,
+  isInProduction,
   singleEnvironmentOf,
 } from './environment';
 import type { ConfigEntry, Environment } from './project';
@@ -124,7 +125,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   return entries;
 }
 
-/** Returns the effective setting in an environment: the last entry with these keys, unless a later entry overwrites a parent key. */
+/** Returns the last entry with these keys in an environment, unless a later entry replaces a parent key. */
 export function effectiveSettingOf(
   config: readonly ConfigEntry[],
   app: string,
@@ -133,20 +134,54 @@ export function effectiveSettingOf(
 ): ConfigEntry | undefined {
   let found: ConfigEntry | undefined;
   for (const entry of config) {
-    if (entry.app !== app || entry.keys.length > keys.length || (entry.environment ?? environment) !== environment) continue;
-    if (!entry.keys.every((key, i) => key === keys[i])) continue;
+    if (entry.app !== app || (entry.environment ?? environment) !== environment || !startsWith(keys, entry.keys)) continue;
     if (entry.keys.length === keys.length) found = entry;
-    // Mix merges keyword lists. Any other value replaces the parent key along with everything nested in it.
-    else if (entry.value.kind !== 'list' && isLiteral(entry.value)) found = undefined;
+    else if (!mayBeKeywordList(entry.evaluated)) found = undefined;
   }
   return found;
+}
+
+/**
+ * Returns the entries that may contribute to the production configuration. As in `Config`, two keyword lists merge at every depth, also if
+ * one is empty or has `{Module, options}` items. Any other value replaces the earlier one, with all that is nested in it.
+ */
+export const productionSettingsOf = onceFor((config: readonly ConfigEntry[]): readonly ConfigEntry[] => {
+  const pathOf = ({ app, keys }: ConfigEntry, depth = keys.length): string => [app, ...keys.slice(0, depth)].join('\n');
+  /** By key path, whether the later unconditional entries may all be keyword lists. */
+  const laterMerges = new Map<string, boolean>();
+  const kept: ConfigEntry[] = [];
+  for (const entry of config.filter(isInProduction).reverse()) {
+    const merges = laterMerges.get(pathOf(entry));
+    const isKeyword = mayBeKeywordList(entry.evaluated);
+    const isParentReplaced = entry.keys.some((_, depth) => laterMerges.get(pathOf(entry, depth)) === false);
+    if (!isParentReplaced && (merges === undefined || (merges && isKeyword))) kept.push(entry);
+    if (isUnconditional(entry)) laterMerges.set(pathOf(entry), isKeyword && merges !== false);
+  }
+  return kept.reverse();
+});
+
+/** Returns the innermost entries that are written around a place. There are several if their file is imported more than once. */
+export function entriesAround(config: readonly ConfigEntry[], { path, range }: Place): readonly ConfigEntry[] {
+  const around = config.filter((entry) => entry.path === path && contains(entry.value.range, range));
+  const depth = Math.max(...around.map(({ keys }) => keys.length));
+  return around.filter(({ keys }) => keys.length === depth);
+}
+
+const startsWith = (keys: readonly string[], start: readonly string[]): boolean => start.every((key, at) => key === keys[at]);
+
+function mayBeKeywordList(value: Value): boolean {
+  const mayBeKey = (key: Value | undefined): boolean => key !== undefined && isOneOf(key.kind, 'atom', 'module', 'unknown', 'either');
+  const mayBePair = (item: Value): boolean =>
+    item.kind === 'tuple' ? item.items.length === 2 && mayBeKey(item.items[0]) : isOneOf(item.kind, 'unknown', 'either');
+  // An open list may lack any of its items.
+  return alternativesOf(value).some(
+    (each) => each.kind === 'unknown' || (each.kind === 'list' && (each.open || each.items.every(mayBePair))),
+  );
 }
 
 /** Whether a setting has no enclosing condition, other than one that selects its Mix environment. */
 export const isUnconditional = ({ conditions, environment, path }: ConfigEntry): boolean =>
   conditions <= (environment !== undefined && environmentsOfPath(path) !== environmentBit(environment) ? 1 : 0);
-
-const isLiteral = (e: Expr): boolean => isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'tuple', 'map');
 
 interface ImportTarget {
   readonly path: string;

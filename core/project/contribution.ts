@@ -1,6 +1,7 @@
 /** Collects cluster facts from the project's code. A text search first narrows down the files to parse. */
 
 import { worksOnOneNode } from '../analysis/nodes/one-node-calls';
+import { registerDerive } from '../analysis/sources/file-queries';
 import { isTestOrScript } from '../analysis/sources/file-role';
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Code, onceForName } from '../analysis/summaries/project-code';
@@ -38,6 +39,7 @@ const childrenWithLocations = (file: FileFacts) =>
     const supervisor = file.modules.filter((each) => contains(each.range, range)).at(-1)?.name;
     return { module, place: { path: file.path, range, supervisor } };
   });
+registerDerive(childrenWithLocations);
 
 export const topologiesOf = (code: Code): readonly Topology[] => code.gather([/topolog|Cluster|[Ll]ibcluster/], topologiesWithLocations);
 
@@ -86,6 +88,7 @@ function clusterSignsInFile(file: FileFacts): ProjectFacts['signs'] {
     return range ? { what: name, path: file.path, range } : [];
   });
 }
+registerDerive(clusterSignsInFile);
 
 const voterStartFunctions = functionsWithEffect('starts voters');
 const nodeListPattern = new RegExp([String.raw`\bhosts:`, ...bareFunctionNames(voterStartFunctions)].join('|'));

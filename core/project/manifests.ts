@@ -26,6 +26,9 @@ export function isManifest(path: string): boolean {
   return kind !== undefined && isOneOf(kind, 'image', 'fly', 'flags', 'shell', 'yaml') && !path.startsWith('../') && isProjectFile(path);
 }
 
+/** The templates that `mix release` reads. They decide how the nodes connect, so they are read even if git ignores them. */
+export const releaseTemplates: readonly string[] = ['rel/env.sh.eex', 'rel/vm.args.eex'];
+
 /** Whether the relative path is the `mix.exs` of another project in the repository. Such files are read as text, not parsed. */
 export const isSiblingMixFile = (path: string): boolean => path.startsWith('../') && path.endsWith('/mix.exs');
 

@@ -1,10 +1,10 @@
 /** Reads the application name, dependencies and releases from `mix.exs`. */
 
-import { branchEndsOf, clausesCalledBy, directDefinitionsOf, reachedFrom } from '../analysis/values/data-flow';
+import { branchEndsOf, clausesCalledBy, definitionOf, directDefinitionsOf, reachedFrom } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { alternativesOf, type Entry, entriesOf, lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
-import { type FileFacts, type FunctionDef, firstFound, groupBy, type ModuleDef } from '../elixir/facts';
-import { type Call, children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
+import { type FileFacts, type FunctionDef, findModule, firstFound, type ModuleDef } from '../elixir/facts';
+import { type Call, children, descendants, type Expr, keywordValue, stringValue, type Tuple, tupleItems, valueOfPair } from '../elixir/ir';
 import type { Range } from '../text/positions';
 import { environmentNames, environmentsAt, everyEnvironment } from './environment';
 import type { Release } from './project';
@@ -16,12 +16,14 @@ export interface MixFacts {
   /** Directory of an umbrella's applications, relative to the file. */
   readonly appsPath?: string;
   readonly configPath?: string;
+  readonly lockfile?: string | undefined;
   /** The range of the `package:` value, which marks the project as a published library. */
   readonly packageRange?: Range;
   readonly dependencies: readonly MixDependency[];
   /** The names of the releases in `releases:`. */
   readonly releases: readonly string[];
-  readonly releaseOptions: readonly Release[];
+  /** `runtimeConfigPath` is empty if it is computed or turned off. */
+  readonly releaseOptions: readonly (Release & { readonly runtimeConfigPath?: string })[];
   /** The `cookie:` options in `releases:` that are literals. */
   readonly cookies: readonly { readonly value: string; readonly range: Range }[];
 }
@@ -29,6 +31,8 @@ export interface MixFacts {
 export interface MixDependency {
   readonly name: string;
   readonly requirement?: string;
+  /** Set if the requirement is written in the tuple. */
+  readonly requirementRange?: Range;
   /** Whether the source is `path:`, `git:` or `github:` instead of Hex. */
   readonly isElsewhere?: true;
   /** The value of `path:`, or an empty string if it is computed. */
@@ -61,13 +65,40 @@ export function readMix(file: FileFacts): MixFacts | undefined {
     ...(elixir && requirement !== undefined && { elixir: { requirement, range: elixir.expr.range } }),
     ...(appsPath !== undefined && { appsPath }),
     ...(configPath !== undefined && { configPath }),
-
+    lockfile: textOf(value('lockfile')),
     ...(described && { packageRange: described.expr.range }),
     dependencies: dependenciesOf(file, module, project),
     releases: releases.map(({ name }) => name),
     releaseOptions: releases.map(releaseOf),
     cookies: releases.flatMap(({ value }) => entriesIn(value)).flatMap(cookieOf),
   };
+}
+
+/** The modules that `mod:` names anywhere in a mix.exs, since `application/0` may choose among several. */
+export const callbackModulesIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => {
+    const value = valueOfPair(e, 'mod');
+    const [module] = tupleItems(value && definitionOf(file, value));
+    return module?.kind === 'alias' ? module.name : module?.kind === 'atom' ? `:${module.value}` : [];
+  });
+
+/**
+ * Whether `mix test` warns about race or drill files, because no text in `test_ignore_filters` names their ending. It does not read the
+ * `test` directory at an umbrella's root.
+ */
+export function needsIgnoreFilter(file: FileFacts, kind: 'race' | 'drill'): boolean {
+  const filters = file.exprs.flatMap((e) => valueOfPair(e, 'test_ignore_filters') ?? []);
+  const texts = [...reachedFrom(filters, (e) => partsUsedBy(file, e))].map((e) => (e.kind === 'sigil' ? e.text : stringValue(e)));
+  return readMix(file)?.appsPath === undefined && !texts.some((text) => text?.replaceAll('\\', '').includes(`.${kind}.`));
+}
+
+const bodiesOf = (module: ModuleDef | undefined, name: string): readonly Expr[] =>
+  (module?.functions ?? []).flatMap((each) => (each.name === name ? each.clauses.map(({ clause }) => clause.body) : []));
+
+/** The children of an expression, and the definition of the variable, attribute or function of this file that it names. */
+function partsUsedBy(file: FileFacts, e: Expr): readonly Expr[] {
+  const bodies = e.kind === 'call' || e.kind === 'capture' ? bodiesOf(findModule(file, e.module), e.name) : directDefinitionsOf(file, e);
+  return [...children(e), ...bodies];
 }
 
 function findZeroArityFunction(module: ModuleDef, name: string): FunctionDef | undefined {
@@ -77,15 +108,17 @@ function findZeroArityFunction(module: ModuleDef, name: string): FunctionDef | u
 const entriesIn = (value: Value | undefined): readonly Entry[] =>
   (value ? alternativesOf(value) : []).flatMap((each) => entriesOf(each) ?? []);
 
-function releaseOf({ name, value }: Entry): Release {
+function releaseOf({ name, value }: Entry): MixFacts['releaseOptions'][number] {
   const options = entriesIn(value);
   const templates = textOf(options.find((entry) => entry.name === 'rel_templates_path')?.value);
   const entry = options.find((each) => each.name === 'cookie');
   const literal = textOf(entry?.value);
   const cookie = entry && { ...(literal !== undefined && { value: literal }), range: entry.expr.range };
   const applications = entriesIn(options.find((each) => each.name === 'applications')?.value).map((each) => each.name);
+  const runtime = options.find((each) => each.name === 'runtime_config_path')?.value;
   return {
     name,
+    ...(runtime && { runtimeConfigPath: runtime.kind === 'text' ? (textOf(runtime) ?? '') : '' }),
     ...(applications.length > 0 && { applications }),
     ...(templates !== undefined && { templates }),
     ...(cookie && { cookie }),
@@ -117,17 +150,12 @@ function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {
  * includes conditional dependencies.
  */
 function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef): readonly MixDependency[] {
-  const functions = groupBy(module.functions, ({ name }) => name);
-  const bodiesOf = (name: string) => (functions.get(name) ?? []).flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
   const written = project.clauses.flatMap(({ clause }) => findDepsOption(clause.body) ?? []);
-  const parts = reachedFrom(written.length > 0 ? written : bodiesOf('deps'), (e) => {
-    if (e.kind === 'tuple' && dependencyOf(file, e)) return [];
-    const isOwn = (e.kind === 'call' || e.kind === 'capture') && e.module === module.name;
-    return [...children(e), ...(isOwn ? bodiesOf(e.name) : directDefinitionsOf(file, e))];
-  });
+  const roots = written.length > 0 ? written : bodiesOf(module, 'deps');
+  const parts = reachedFrom(roots, (e) => (e.kind === 'tuple' && dependencyOf(file, e) ? [] : partsUsedBy(file, e)));
   // Handles helpers that build a dependency tuple from their first argument, as in `local_dep(:core, "apps/core")`.
   const builtBy = ({ name, args: [first], range }: Call): readonly MixDependency[] =>
-    bodiesOf(name)
+    bodiesOf(module, name)
       .flatMap((body) => [...descendants(body)])
       .flatMap((e) => (e.kind === 'tuple' && e.items[0]?.kind === 'variable' && first && dependencyOf(file, e, first)) || [])
       .map((dependency) => ({ ...dependency, range }));
@@ -161,6 +189,7 @@ function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.item
   return {
     name: name.value,
     ...(isRequirement && requirement !== undefined && { requirement }),
+    ...(second.kind === 'string' && name === e.items[0] && { requirementRange: second.range }),
     ...(sources.length > 0 && { isElsewhere: true }),
     ...(folder && { folder: textOf(folder) ?? '' }),
     ...(folder && hasBranchWithoutPath(file, third ?? second) && { isFolderOptional: true }),

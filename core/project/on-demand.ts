@@ -1,5 +1,6 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
+import { registerDerive } from '../analysis/sources/file-queries';
 import type { Code } from '../analysis/summaries/project-code';
 import { parameterIndexOf } from '../analysis/values/bindings';
 import { definitionOf, resultsOf, resultsOfFunction } from '../analysis/values/data-flow';
@@ -50,6 +51,7 @@ const startChildCallsIn = (file: FileFacts) =>
       parameter: parameterIndexOf(file, spec),
     };
   });
+registerDerive(startChildCallsIn);
 
 /** Returns each call argument in the file that looks like a child spec, with its callee (`to`) and argument index (`at`). */
 const passedChildrenIn = (file: FileFacts) =>

@@ -47,6 +47,8 @@ export interface ProjectFacts {
   readonly releases: readonly Release[];
   /** The project's non-Elixir files, plus the enclosing repository's deployment files, whose paths start with `../`. */
   readonly deploymentFiles: readonly TextFile[];
+  /** The release templates that git ignores. They are read with their secrets hidden, and get no finding and no edit. */
+  readonly ignored: ReadonlySet<string>;
   /** The `mix.exs` texts of the repository's other projects. Their nodes may join the same cluster, but edits cannot change their code. */
   readonly neighbours: readonly string[];
   /** The texts of the template files that may use a registry, a supervisor or a local pid, by path. */

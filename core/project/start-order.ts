@@ -1,5 +1,6 @@
 /** Computes the order in which a supervisor starts its children, following `++`, conditions and helpers in the same file. */
 
+import { registerDerive } from '../analysis/sources/file-queries';
 import type { Code } from '../analysis/summaries/project-code';
 import { parameterBehind } from '../analysis/values/bindings';
 import { argumentPassedBy, branchEndsOf, clausesCalledBy, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
@@ -166,6 +167,7 @@ const specsInOrder = (file: FileFacts, by: string | undefined, { later }: StartO
 
 const supervisedSpecsIn = (file: FileFacts) =>
   childListsIn(file).flatMap((list) => specsInOrder(file, moduleOf(file, list.root)?.name, list));
+registerDerive(supervisedSpecsIn);
 
 const returnedSpecsIn = (file: FileFacts) =>
   functionsIn(file).flatMap((def) =>

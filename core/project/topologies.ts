@@ -1,5 +1,6 @@
 /** Finds a file's libcluster topologies: in config, variables, module attributes and child specs. */
 
+import { registerDerive } from '../analysis/sources/file-queries';
 import { roleOf } from '../analysis/sources/file-role';
 import { clausesOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
@@ -320,3 +321,4 @@ export const unconditionalStartFlagsIn = (file: FileFacts): readonly boolean[] =
     if (!isAlias(tupleItems(e)[0], libcluster.supervisor)) return [];
     return parentOf(file, e)?.kind === 'list' && !enclosing(file, e, 'if', 'case', 'cond');
   });
+registerDerive(unconditionalStartFlagsIn);

@@ -23,6 +23,8 @@ export interface Action {
   readonly fix: string;
   /** A drill or shell command that verifies the issue. */
   readonly command?: string;
+  /** If `command` is a drill: the same as a file, for an editor. Not in the JSON report. */
+  readonly drillFile?: string | undefined;
   readonly at: FileLine;
   /** The rule id, if the action comes from a finding. */
   readonly rule?: string;
@@ -157,13 +159,13 @@ function actionsForPart(part: ReviewedPart): readonly Action[] {
 }
 
 const actionsForUnrepairedCopies = ({ items }: ReviewedPart): readonly Action[] =>
-  items.flatMap(({ name, drill, unused, places, changedAt }) => {
+  items.flatMap(({ name, drill, drillFile, unused, places, changedAt }) => {
     const at = places.find((place) => !isOutsideAppCode(place));
     if (!drill || unused || !at) return [];
     const why = `Found nothing that restores a missed change to ${name}.`;
     const fix =
       'Reload or merge it on `:nodeup` or on a timer. To see the loss, complete the drill below with code that stores an integer `i`, and code that lists those stored.';
-    return { title: staleCopies.title, why, fix, command: drill, at: changedAt ?? at };
+    return { title: staleCopies.title, why, fix, command: drill, drillFile, at: changedAt ?? at };
   });
 
 const itemAt = ({ items }: ReviewedPart, at: FileLine): ReviewedPart['items'][number] | undefined =>

@@ -10,14 +10,12 @@ import { isSplitBrainCause, splitBrainAnswer } from './answers/split-brain';
 import type { ReviewFacts, ReviewFinding } from './facts';
 import { withoutUnusedItems } from './parts';
 import { type Answer, sortBySeverity } from './points';
-import { isStateOnOneNode, type SecondNode, secondNodeOf } from './second-node';
+import { checklistsOf, isStateOnOneNode, type NodeChecklists } from './second-node';
 import { type Verdict, verdictOf } from './verdict';
 
-export interface Conclusions {
+export interface Conclusions extends NodeChecklists {
   readonly verdict: Verdict;
   readonly actions: readonly Action[];
-  /** Absent unless the project may run alone. */
-  readonly secondNode?: SecondNode;
   readonly answers: readonly Answer[];
 }
 
@@ -28,7 +26,8 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
   const ofUnused = new Set(all.parts.flatMap((part) => (part.unused ? part.findings : [])));
   const isCause = (finding: ReviewFinding): boolean => isSplitBrainCause(finding) && !finding.unused && !ofUnused.has(finding);
   const isCluster = facts.cluster.evidence === 'signs';
-  const secondNode = secondNodeOf(facts, findings);
+  const checklists = checklistsOf(facts, findings);
+  const { secondNode } = checklists;
   const isSerious = (finding: ReviewFinding): boolean =>
     isOneOf(finding.severity, 'error', 'warning') ||
     (isCluster && finding.inCluster !== undefined && !(secondNode && isStateOnOneNode(finding)));
@@ -42,7 +41,7 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
   const first = {
     verdict: verdictOf(facts, priorities[0], secondNode),
     actions: priorities.map(({ action }) => action),
-    ...(secondNode && { secondNode }),
+    ...checklists,
   };
   const splitBrain = () => splitBrainAnswer(facts, causes, minor.filter(isCause), all.parts);
   if (!isCluster) return { ...first, answers: [clusteringAnswer(facts), ...(causes.length > 0 ? [splitBrain()] : []), recommended] };

@@ -12,6 +12,7 @@ import { formatFindingCounts, type Point, placeOf, pointOf } from './points';
 import { signText } from './prose';
 import type { Review } from './review';
 import { scopeAnswer } from './scope';
+import { titledChecklistOf } from './second-node';
 import { unusedTexts } from './unused';
 
 export interface ReviewDocument extends Conclusions {
@@ -38,11 +39,13 @@ export interface Section {
 
 export function documentOf(review: Review): ReviewDocument {
   const { project, answers, cluster, deployments, parts, clusterFindings, otherFindings, scope, unchecked } = review;
+  const omitted = titledChecklistOf(review)?.omitted;
   return {
     title: `Cluster review: ${backtickedName(project.name)}`,
     verdict: review.verdict,
     actions: review.actions,
     ...(review.secondNode && { secondNode: review.secondNode }),
+    ...(review.stateOnEachNode && { stateOnEachNode: review.stateOnEachNode }),
     cut: partitionTableOf(review),
     answers: [...answers, ...checksAnswer(review), scopeAnswer(scope), ...uncheckedAnswer(unchecked)],
     deployments,
@@ -53,6 +56,7 @@ export function documentOf(review: Review): ReviewDocument {
     },
     evidence: [
       section('Cluster', [...signsOf(cluster), ...setupOf(cluster)], clusterFindings),
+      ...(omitted ? [section('More state on each node', [omitted], [])] : []),
       ...parts.map((part) => section(part.heading, detailsOf(part), part.findings)),
       ...(otherFindings.length > 0 ? [section('Other findings', [], otherFindings)] : []),
     ],

@@ -47,6 +47,8 @@ export interface ReviewedPart {
     readonly isCaveat?: true;
     /** For a copy that never heals: the command that shows the loss. */
     readonly drill?: string;
+    /** The same drill as a file. Not in the JSON report. */
+    readonly drillFile?: string;
     /** For a copy that is changed in another file than its first place: where. */
     readonly changedAt?: FileLine;
     readonly unused?: UnusedReason;
@@ -140,13 +142,15 @@ export interface ReviewFacts {
   readonly unchecked?: readonly UncheckedFile[];
 }
 
-/** What each node has for itself, in production. `formation` and `written` are empty unless the project may run alone. */
+/** What each node has for itself, in production. `formation` and `schedulers` are empty unless the project may run alone. */
 export interface PerNodeFacts {
   readonly sqlite: readonly NamedPlace[];
   /** What the nodes lack to find each other. */
   readonly formation: readonly { readonly text: string; readonly at?: readonly FileLine[] }[];
   readonly written: readonly WrittenStore[];
   readonly timers: readonly NamedPlace[];
+  /** The Quantum schedulers whose jobs would repeat in a cluster. */
+  readonly schedulers: readonly (NamedPlace & { readonly jobAt: FileLine })[];
 }
 
 /** `name` is for display, with code in backticks. */
@@ -155,10 +159,22 @@ export interface NamedPlace {
   readonly at: FileLine;
 }
 
-/** A named server or an ETS table, with one of the requests that write to it. */
-export interface WrittenStore extends NamedPlace {
-  readonly kind: 'server' | 'table';
-  readonly requestAt: FileLine;
+/** State that requests write on their own node. */
+export interface WrittenStore {
+  /** `children`: those of a supervisor, found with `which_children`. `term`: a persistent term. */
+  readonly kind: 'server' | 'table' | 'children' | 'term' | 'upload';
+  /** The name of the process, table or supervisor, the start of a term's key, or the module that stores the uploads. */
+  readonly name: string;
+  /** The modules of a supervisor's children, as far as the code shows them. */
+  readonly children?: readonly string[];
+  /** A server of another module that reads the table. If it is shared, it misses what requests on other nodes write. */
+  readonly reader?: string | undefined;
+  /** Absent if no code declares the store, as for a term or an upload. */
+  readonly declared?: FileLine;
+  readonly writes: readonly FileLine[];
+  readonly reads: readonly FileLine[];
+  /** A call that uses the store, and then a request that leads to that call. */
+  readonly example: readonly FileLine[];
 }
 
 export interface FileToRead {

@@ -7,7 +7,7 @@ import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
 import { nodeLocalLead, readingListLead, readingListTitle } from './prose';
-import { type SecondNode, secondNodeTitle } from './second-node';
+import { titledChecklistOf } from './second-node';
 
 type ShowPlace = (spot: FileLine) => string;
 
@@ -59,7 +59,8 @@ function readingListLines({ readingList = [] }: ReviewDocument): readonly string
   ];
 }
 
-function verdictAndActionLines({ verdict, actions, secondNode }: ReviewDocument, place: ShowPlace): readonly string[] {
+function verdictAndActionLines(document: ReviewDocument, place: ShowPlace): readonly string[] {
+  const { verdict, actions } = document;
   const item = ({ title, why, fix, command, at, rule }: Action): string =>
     [
       `**${proseMarkdown(title)}** (${place(at)})${rule ? ` ${codeSpan(rule)}` : ''}`,
@@ -71,13 +72,15 @@ function verdictAndActionLines({ verdict, actions, secondNode }: ReviewDocument,
     `**${proseMarkdown(verdict.text)}**`,
     '',
     ...(actions.length > 0 ? ['## Do first', '', ...numberedList(actions.map(item))] : []),
-    ...(secondNode ? secondNodeLines(secondNode, place) : []),
+    ...checklistLines(document, place),
   ];
 }
 
-function secondNodeLines({ summary, points }: SecondNode, place: ShowPlace): readonly string[] {
-  const list = bullets(points.map((point) => pointLine(point, place, false)));
-  return [`## ${secondNodeTitle}`, '', ...list, proseMarkdown(summary), ''];
+function checklistLines(document: ReviewDocument, place: ShowPlace): readonly string[] {
+  const checklist = titledChecklistOf(document);
+  if (!checklist) return [];
+  const list = bullets(checklist.points.map((point) => pointLine(point, place, false)));
+  return [`## ${checklist.title}`, '', ...list, proseMarkdown(checklist.summary), ''];
 }
 
 function partitionLines({ caption, rows, others }: PartitionTable, drawn: readonly string[]): readonly string[] {

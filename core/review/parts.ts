@@ -1,7 +1,9 @@
 /** Collects a project's distributed components, groups them by kind, and adjusts each kind's partition behaviour to the project. */
 
+import { isOwnNamesake } from '../analysis/calls/call-graph';
 import { clusterRegistriesOf } from '../analysis/nodes/cluster-registry';
 import { groupBy } from '../elixir/facts';
+import { splitName } from '../libraries/functions';
 import { kindsWithDerivedPatterns, partKinds } from '../libraries/kinds';
 import { type PartKind, partPurposes } from '../libraries/part';
 import { localStoreCommentAt } from '../lint/local-on-purpose';
@@ -11,6 +13,7 @@ import { contains, type Place } from '../text/positions';
 import { lowercaseFirst } from '../text/words';
 import type { AnalysedProject, FileLine } from './analysed-project';
 import { copyKinds } from './custom/copies';
+import type { CopyDrill } from './custom/copy-drill';
 import { customKinds, findCustomComponents } from './custom/index';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { membersSetOnceAt } from './horde-members';
@@ -29,7 +32,7 @@ interface Component {
   readonly name: string;
   readonly at: FileLine;
   readonly note?: string | undefined;
-  readonly drill?: string | undefined;
+  readonly drill?: CopyDrill | undefined;
   readonly changedAt?: FileLine | undefined;
   readonly isCaveat?: true | undefined;
   /** Whether this occurrence fails its kind's `unproven.unless` condition. */
@@ -61,7 +64,9 @@ export function componentsOf(
     const { project, spotOf } = reading;
     // A cluster registry is listed by its processes, and not by its own names and remote calls.
     const registries = clusterRegistriesOf(project.code).map(({ path }) => path);
-    const parts = kindsWithDerivedPatterns.flatMap((kind) => findParts(kind, { project })).filter(({ path }) => !registries.includes(path));
+    const parts = kindsWithDerivedPatterns
+      .flatMap((kind) => findParts(kind, { project }))
+      .filter(({ path, what }) => !registries.includes(path) && !isOwnNamesake(project.code, splitName(what).module));
     const found = findCustomComponents(project.code);
     for (const search of found.stopped) stopped.add(search);
     for (const guard of found.guards) if (!whyCodeIsUnused(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
@@ -179,7 +184,7 @@ function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
       places,
       ...(note && { note }),
       ...(isCaveat && { isCaveat }),
-      ...(drill && { drill }),
+      ...(drill && { drill: drill.command, drillFile: drill.file }),
       ...(isElsewhere && { changedAt }),
       ...(unused && { unused }),
     };

@@ -5,11 +5,14 @@
 import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
 import type { PartKind } from '../libraries/part';
+import { isLocalOnPurpose } from '../lint/local-on-purpose';
 import type { RelatedPlace, Rule, Severity } from '../lint/rule';
 import { runsMultipleInstances } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
+import { repeatedSchedulersOf } from '../project/schedulers';
+import { backtickedName } from '../text/markdown';
 import { isOneOf } from '../text/one-of';
 import type { Place, Range } from '../text/positions';
 import { type AnalysedProject, createLineLocator, type FileLine } from './analysed-project';
@@ -18,7 +21,7 @@ import { mayRunAlone } from './answers/clustering';
 import { clusterOf } from './cluster';
 import { searchWithinBudget } from './custom/index';
 import { writingTimer } from './custom/timers';
-import type { ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
+import type { PerNodeFacts, ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
 import { breaksOnlyRemoteShell, checksOf, deploymentsOf } from './formation';
 import { formationGapsOf } from './formation-gaps';
 import { isOnlyLogged } from './logged';
@@ -124,8 +127,9 @@ export function reviewProject(input: ReviewInput): Review {
     perNode: {
       sqlite: inUse('sqlite'),
       formation: isAlone ? formationGapsOf(project, cluster) : [],
-      written: isAlone ? searchWithinBudget('servers and tables that requests write to', stopped, () => writtenStoresOf(own)) : [],
+      written: writtenStoresOf(own, stopped),
       timers: inUse(writingTimer.id),
+      schedulers: isAlone ? searchWithinBudget('schedulers', stopped, () => schedulersToCheck(own)) : [],
     },
     scope: scopeOf(readings, present, {
       pathDependencies: pathDependencies.map(({ name: each, declared, found }) => ({
@@ -153,6 +157,14 @@ export function reviewProject(input: ReviewInput): Review {
     readingList: withActionsFirst(facts.readingList, conclusions.actions),
   };
 }
+
+const schedulersToCheck = ({ project, spotOf }: AnalysedProject): PerNodeFacts['schedulers'] =>
+  repeatedSchedulersOf(project)
+    .filter(
+      ({ start }) =>
+        !exclusionOf(project.code, project, start) && !isLocalOnPurpose(project.code, start, 'scheduler-runs-on-every-node', ''),
+    )
+    .map(({ scheduler, start, job }) => ({ name: backtickedName(scheduler), at: spotOf(start), jobAt: spotOf(job) }));
 
 /** Returns the section for a rule's findings: `cluster`, the id of a part kind, or `other`. */
 function sectionOf(rule: string, present: ReadonlySet<string>): string {

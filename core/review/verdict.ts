@@ -5,14 +5,14 @@ import { type Priority, partitionEffectSentence } from './actions';
 import { concernOf, partsWithConcerns } from './concerns';
 import { showsPartition } from './cut';
 import type { ReviewFacts } from './facts';
-import { pointerTo, type SecondNode } from './second-node';
+import { type NodeChecklist, pointerTo } from './second-node';
 
 export interface Verdict {
   readonly tone: Tone;
   readonly text: string;
 }
 
-export function verdictOf(facts: ReviewFacts, first: Priority | undefined, secondNode: SecondNode | undefined): Verdict {
+export function verdictOf(facts: ReviewFacts, first: Priority | undefined, secondNode: NodeChecklist | undefined): Verdict {
   const pointer = pointerTo(secondNode);
   const sentences = (...all: readonly string[]): string => all.filter(Boolean).join(' ');
   if (!first?.verdict) {

@@ -13,11 +13,20 @@ export function createMatcher(globs: readonly string[], ignoreCase = false): Mat
   const matcher = ignore({ ignorecase: ignoreCase, allowRelativePaths: true }).add(
     globs.filter((glob) => globstarsIn(glob) <= maxGlobstars),
   );
+  // The library tries each glob on each path, and most paths have the fixed text of none.
+  const fixedTexts = globs.filter((glob) => glob.trim() !== '' && !glob.startsWith('#')).map(fixedTextOf);
+  const mayMatch = new RegExp(fixedTexts.join('|'), ignoreCase ? 'i' : '');
   return (path) => {
-    if (path.split('/').length > maxFolders) return undefined;
+    if (!mayMatch.test(path) || path.split('/').length > maxFolders) return undefined;
     const { ignored, unignored } = matcher.test(path);
     return ignored || (unignored ? false : undefined);
   };
+}
+
+/** Returns a pattern for the longest run of plain characters in a glob, which every matching path contains. */
+function fixedTextOf(glob: string): string {
+  const runs = glob.replace(/[[\\].*/s, '').match(/[\w.-]+/g) ?? [];
+  return runs.reduce((longest, run) => (run.length > longest.length ? run : longest), '').replaceAll('.', '\\.');
 }
 
 function globstarsIn(glob: string): number {

@@ -9,12 +9,14 @@ export interface Label {
    * preview or a message after the edit.
    */
   readonly caveat?: string | undefined;
+  /** The edit takes effect only once something connects the nodes. VS Code then offers the wizard. */
+  readonly needsDiscovery?: boolean;
 }
 
 /** A string is a title without a caveat. */
 export function labelOf(label: Label | string): Label {
   if (typeof label === 'string') return { title: label };
-  return { title: label.title, ...(label.caveat && { caveat: label.caveat }) };
+  return { title: label.title, ...(label.caveat && { caveat: label.caveat }), ...(label.needsDiscovery && { needsDiscovery: true }) };
 }
 
 /**

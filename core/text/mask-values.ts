@@ -11,6 +11,33 @@ const cutMark = /^(?:\u2026|\\*" <> \.\.\.)/;
 
 const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
 
+/** Such a value may also be a part of an unrelated word. */
+export const isShortSecret = ({ length }: string): boolean => length < 12;
+
+/** An escape or a terminal's colour may end in a letter. */
+const wordStart = String.raw`(?<![A-Za-z\d](?<!\\[nrtx]|%[\dA-F]{2}|\x1b\[[\d;]{1,16}m))`;
+
+/** Matches where `word` is part of a longer name or of a file's path, or is an atom. */
+const asName = (word: string): string =>
+  String.raw`(?<=_|[A-Z]\w{0,80}\.|(?:^|[\s([{,\x60]):)|${word}(?:_|\.[A-Za-z])|(?<!://\S{0,2048})(?:(?<=/)|${word}/)`;
+
+/** Matches where `word` is in the name of one of the lab's nodes. */
+const asNodeName = (word: string): string => String.raw`(?<=(?:^|")[\w-]{0,40})${word}[\w-]{0,40}@(?:127\.0\.0\.1|localhost)(?:$|\\*")`;
+
+/** Matches where `digits` are a number in Elixir or JSON, a line, or part of a decimal or a date. */
+const asNumber = (digits: string): string => String.raw`(?<=[[{(,]\s{0,80}|[:=>] |":|\.\w{1,8}:|\.)(?!${digits}@)|${digits}[.-]\d`;
+
+/**
+ * Matches a secret wherever it is, and a short one as a word of its own. An ordinary word or number is left where oracles and scripts
+ * read it: as a whole field, such as the scenario `deploy`, or as a name or a number.
+ */
+export function secretPattern(secret: string): RegExp {
+  const text = secret.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  if (!isShortSecret(secret)) return new RegExp(text, 'g');
+  const read = /^[A-Za-z][a-z_]*$/.test(secret) ? `${asName(text)}|${asNodeName(text)}` : /^\d{1,6}$/.test(secret) && asNumber(text);
+  return new RegExp(String.raw`(?=${text}(?![A-Za-z\d]))${wordStart}${read ? `(?!^${text}$|${read})` : ''}${text}`, 'g');
+}
+
 let values: ReadonlySet<string> = new Set();
 let onAdded: ((added: readonly string[]) => void) | undefined;
 
@@ -40,14 +67,14 @@ export const secretValues = (): readonly string[] => [...values].sort((x, y) => 
 /** Replaces each known secret, or the start of one that was cut off, with what `hide` returns for it. */
 export function maskValuesWith(text: string, hide: (secret: string) => string): string {
   const present = spellings.filter((secret) => text.includes(secret.slice(0, minStartLength)));
-  const withoutWhole = present.reduce((rest, secret) => rest.replaceAll(secret, hide), text);
+  const withoutWhole = present.reduce((rest, secret) => rest.replace(secretPattern(secret), (found) => hide(found)), text);
   return present.reduce((rest, secret) => withoutCutStarts(rest, secret, hide), withoutWhole);
 }
 
 function withoutCutStarts(text: string, secret: string, hide: (secret: string) => string): string {
   let [masked, copied] = ['', 0];
   const start = secret.slice(0, minStartLength);
-  for (let at = text.indexOf(start); at >= 0; at = text.indexOf(start, Math.max(copied, at + 1))) {
+  for (let at = secret.length > minStartLength ? text.indexOf(start) : -1; at >= 0; at = text.indexOf(start, Math.max(copied, at + 1))) {
     let end = at;
     while (end < text.length && text[end] === secret[end - at]) end++;
     if (!cutMark.test(text.slice(end, end + 16))) continue;

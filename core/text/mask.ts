@@ -25,6 +25,10 @@ const sourceToken = String.raw`\\?"(?:[^"]{1,2}|\\[ux][\da-f{}]{2,8})\\?"|[^\w\s
 /** Text that only looks like an assignment to a secret: a syntax error, a comparison or a type. */
 const notAssignment = String.raw`(?!(?<=unexpected )token: (?:${sourceToken})|\w{1,60} (?:===?|=~|::) )`;
 
+/** The value in `"NAME=a b"`. It ends with the string, or before the next assignment. */
+export const valueBefore = (quote: string): string =>
+  String.raw`(?![\s"'\\])(?:(?![ ;&]{1,8}[\w-]{1,40}=)(?:[^${quote}\\\n]|\\[^${quote}\n])){1,1024}(?=\\?${quote}|[ ;&]{1,8}[\w-]{1,40}=)`;
+
 const secretPatterns: readonly RegExp[] = [
   // `basic_auth: {"user", "x"}`, `auth: {:basic, "user:x"}`, `userinfo: "user:x"`, `credentials: {"user", "x"}`
   new RegExp(
@@ -35,6 +39,8 @@ const secretPatterns: readonly RegExp[] = [
   new RegExp(String.raw`(\{:?(?:basic|bearer|digest|(?:\w{1,40}_)?auth|userinfo),\s{0,8}\{?)${stringListPattern}`, 'g'),
   // `BASIC_AUTH=user:x`
   new RegExp(String.raw`(${loginWord}=)(?=[^\s:"']{1,256}:)${valuePattern}`, 'gi'),
+  // `"SMTP_PASSWORD=a b"`
+  ...['"', "'"].map((quote) => new RegExp(String.raw`(${quote}[\w.-]{0,40}${secretWord}[\w-]{0,40}=)${valueBefore(quote)}`, 'gi')),
   // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`, and JSON in a string: `\"token\":\"x\"`
   new RegExp(String.raw`((?=${secretWord})${notAssignment}${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${valuePattern}`, 'gi'),
   // `{cookie, x}`

@@ -5,7 +5,8 @@ import { groupBy, onceFor } from '../elixir/facts';
 import type { FindingIdentity, LintFinding } from '../lint/finding';
 import { checksum } from '../text/checksum';
 import { previewJson } from '../text/json-preview';
-import type { Range } from '../text/positions';
+import { lineAt, lineStarts, type Range } from '../text/positions';
+import { joinWithAnd } from '../text/words';
 import { folderOf, pathFrom } from './places';
 
 export interface BaselineEntry {
@@ -124,6 +125,31 @@ export function matchBaseline(
     if (entry) matches.set(finding, entry);
   }
   return matches;
+}
+
+/**
+ * Returns a function for those of the `findings` that are not among the `matches`. A baseline cannot tell identical lines apart, so it makes
+ * such a finding say that one of them is new, and name them all.
+ */
+export function createIdenticalLinesNote(
+  matches: ReadonlyMap<FindingIdentity, BaselineEntry>,
+  text: string,
+  findings: readonly LintFinding[],
+): (finding: LintFinding) => LintFinding {
+  if (matches.size === 0) return (finding) => finding;
+  const starts = lineStarts(text);
+  const linesOf = (some: readonly LintFinding[]) => [...new Set(some.map(({ range }) => lineAt(starts, range.start) + 1))];
+  const keyOf = ({ rule, range }: LintFinding) => `${rule.id} ${lineHashOf(text, range)} ${codeAt(text, range)}`;
+  const groups = groupBy(findings, keyOf);
+  return (finding) => {
+    const identical = groups.get(keyOf(finding)) ?? [];
+    const [all, known] = [linesOf(identical), linesOf(identical.filter((each) => matches.has(each)))];
+    const added = all.length - known.length;
+    if (known.length === 0 || added === 0) return finding;
+    const note = `${added === 1 ? 'One' : added} of the identical lines ${joinWithAnd(all)} ${added === 1 ? 'is' : 'are'} new: the baseline cannot tell which.`;
+    const others = identical.filter((each) => each !== finding).map(({ range }) => ({ message: 'An identical line.', range }));
+    return { ...finding, message: `${finding.message} ${note}`, related: [...(finding.related ?? []), ...others] };
+  };
 }
 
 function entriesFor(

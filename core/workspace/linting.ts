@@ -5,7 +5,7 @@ import { noteRead } from '../incremental/reads';
 import type { GateContext } from '../lint/gate/gate';
 import { isEnabled, type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
 import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../lint/prefilter';
-import type { Rule } from '../lint/rule';
+import type { RelatedPlace, Rule } from '../lint/rule';
 import { withClusterSetting } from '../project/evidence';
 import { manifestFacts } from '../project/manifests';
 import { manifestProblemOf } from '../project/problem';
@@ -112,8 +112,11 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
       if (applicable.length === 0) return { ...linted, result: emptyResult };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: applicable });
+      const markIfIgnored = (place: RelatedPlace): RelatedPlace =>
+        place.path !== undefined && project?.ignored.has(place.path) ? { ...place, isIgnored: true } : place;
       const findings = result.findings.map(({ fix, ...finding }) => ({
         ...finding,
+        ...(finding.related && { related: finding.related.map(markIfIgnored) }),
         ...(fix && staysInCells(settings.path, text, fix.edits) && { fix }),
       }));
       return { ...linted, gate: { ...gate, known: new Map([[settings.path, findings]]) }, result: { ...result, findings } };

@@ -5,15 +5,24 @@ import { emptySources, type PerformanceOptions, type SourceFile, type Sources } 
 import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
-import { isElixir, isProjectFile, isSiblingMixFile, isTemplate, manifestKindOf, nodeLocalCallPattern } from '../project/manifests';
+import {
+  isElixir,
+  isProjectFile,
+  isSiblingMixFile,
+  isTemplate,
+  manifestKindOf,
+  nodeLocalCallPattern,
+  releaseTemplates,
+} from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { getOrCreate } from '../text/collections';
+import { withSecretsHidden } from '../text/source-secrets';
 import type { AncestorLookup } from './ancestor-lookup';
 import { type FileSystem, textOf } from './files';
 import { findOuterFiles, nonDeploymentFolder, type OuterFiles } from './outer-files';
 import { folderOf, nameOf, pathWithin, placeIn, resolvePlace } from './places';
-import { appsPathOf } from './umbrella';
-import { type WalkResult, walk } from './walk';
+import { createAppsPathReader } from './umbrella';
+import { isIgnoredBelow, type WalkResult, walk } from './walk';
 
 const maxConcurrentReads = 16;
 
@@ -25,6 +34,8 @@ interface Project {
   /** The Elixir files among `files`; `manifests` has the rest. */
   sources: Sources;
   manifests: ReadonlyMap<string, string>;
+  /** The release templates that git ignores, whether or not they exist. `files` has their texts with the secrets hidden. */
+  ignored: ReadonlySet<string>;
   /** Paths whose text may have changed. */
   readonly stale: Set<string>;
   /** The last directory scan. Undefined before the first, and whenever the set of files may have changed. */
@@ -63,11 +74,11 @@ export interface Projects {
   sourceOf(root: string | undefined, path: string, text: string): SourceFile;
   /** Returns the project's facts as if a non-Elixir file had this text. Undefined until the project has been fully scanned. */
   withText(root: string, path: string, text: string): ProjectFacts | undefined;
-  /** The files of the project, by path, as last read. */
+  /** The files of the project, by path, as last read. Omits the ignored release templates. */
   pathsOf(root: string): readonly string[];
   /** The files of all projects, as last read. */
   files(): readonly string[];
-  /** The texts of the project's files by path, as last read. Includes the repository's files outside the project. */
+  /** The texts of the project's files by path, as last read. Includes the repository's files outside the project, but no ignored template. */
   textsOf(root: string): ReadonlyMap<string, string>;
   /** Text of a file of the project, by its path, as last read. */
   textOf(root: string, path: string): string | undefined;
@@ -94,6 +105,7 @@ export interface ProjectsOptions {
 
 export function createProjects({ files, around, extract, recorderOf, tuning, maxFiles, onTooLarge }: ProjectsOptions): Projects {
   const loneFiles = emptySources(extract);
+  const appsPathOf = createAppsPathReader(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
   const mixFiles = new Map<string, Promise<string | undefined>>();
@@ -109,7 +121,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     let root: string | undefined;
     for (const each of await around(folder)) {
       const mix = await mixOf(each);
-      if (mix !== undefined && (root === undefined || isAppOf(mix, pathWithin(each, root)))) root = each;
+      if (mix !== undefined && (root === undefined || isAppOf(appsPathOf(each, mix), pathWithin(each, root)))) root = each;
     }
     return root;
   }
@@ -126,6 +138,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       files: new Map(),
       sources: emptySources(extract, recorder, tuning),
       manifests: new Map(),
+      ignored: new Set(),
       stale: new Set(),
       updating: Promise.resolve(),
     }));
@@ -143,7 +156,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       // Skip a nested Mix project, unless it is an app of this umbrella.
       enter(folder, entries) {
         const path = pathWithin(root, folder);
-        const isOwn = !entries.some(({ name }) => name === 'mix.exs') || isAppOf(mix, path);
+        const isOwn = !entries.some(({ name }) => name === 'mix.exs') || isAppOf(appsPathOf(root, mix), path);
         // Keep its `mix.exs` under a `../` path, which marks files that are not the project's own.
         if (!isOwn && path && !nonDeploymentFolder.test(path)) nested.push(`../${nameOf(root)}/${path}/mix.exs`);
         return isOwn;
@@ -153,7 +166,9 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     });
     const paths = new Set(found.complete ? found.files.flatMap(({ file }) => pathWithin(root, file) ?? []) : []);
     project.above = await findOuterFiles(files, around, root);
-    for (const path of found.complete ? [...project.above.paths, ...nested] : []) paths.add(path);
+    const areIgnored = await Promise.all(releaseTemplates.map((path) => isIgnoredBelow(files, around, root, path)));
+    project.ignored = new Set(releaseTemplates.filter((_, at) => areIgnored[at]));
+    for (const path of found.complete ? [...project.above.paths, ...nested, ...project.ignored] : []) paths.add(path);
     applyFileChanges(project, new Map([...project.files.keys()].filter((path) => !paths.has(path)).map((path) => [path, undefined])));
     for (const path of paths) project.stale.add(path);
     if (!found.complete && limit !== undefined && isKept(project)) onTooLarge?.(root, limit);
@@ -176,12 +191,12 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       const batch = pending.slice(i, i + maxConcurrentReads);
       const texts = await Promise.all(batch.map((path) => textOf(files, placeIn(project.root, path))));
       batch.forEach((path, at) => {
-        const isLeftOut = isTemplate(path) && !nodeLocalCallPattern.test(texts[at] ?? '');
-        const [text, before] = [isLeftOut ? undefined : texts[at], project.files.get(path)];
+        const [text, before] = [keptTextOf(project, path, texts[at]), project.files.get(path)];
         if (text === before) return;
         changes.set(path, text);
         // A changed `apps_path` changes which folders belong to the project, so scan again.
-        if (path === 'mix.exs' && before !== undefined && appsPathOf(text ?? '') !== appsPathOf(before)) delete project.walk;
+        if (path === 'mix.exs' && before !== undefined && appsPathOf(project.root, before) !== appsPathOf(project.root, text))
+          delete project.walk;
       });
     }
     applyFileChanges(project, changes);
@@ -201,7 +216,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         const paths = asking?.flatMap((file) => pathWithin(root, file) ?? []);
         for (const path of paths ?? []) if (!project.files.has(path)) project.stale.add(path);
         if (!(await update(project))) return undefined;
-        if (!project.whole) project.recorder?.attach(project.sources, project.files);
+        if (!project.whole) project.recorder?.attach(project.sources, recordedTextsOf(project));
         project.whole ??= buildProjectFacts(project);
         return project.whole;
       });
@@ -217,9 +232,9 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       if (project.whole && project.files.get(path) === text) return project.whole;
       return buildProjectFacts({ ...project, manifests: new Map(project.manifests).set(path, text) });
     },
-    pathsOf: (root) => [...(projects.get(root)?.files.keys() ?? [])].filter((path) => !path.startsWith('../')).sort(),
+    pathsOf: (root) => [...unignoredTextsOf(projects.get(root)).keys()].filter((path) => !path.startsWith('../')).sort(),
     files: () => [...projects.values()].flatMap(({ root, files }) => [...files.keys()].map((path) => resolvePlace(root, path))),
-    textsOf: (root) => projects.get(root)?.files ?? new Map(),
+    textsOf: (root) => unignoredTextsOf(projects.get(root)),
     textOf: (root, path) => projects.get(root)?.files.get(path),
     changed(file) {
       const isMix = nameOf(file) === 'mix.exs';
@@ -228,7 +243,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       for (const project of projects.values()) {
         const path = pathWithin(project.root, file) ?? project.above?.pathOf(file);
         if (!path || isFetchedOrBuilt(path)) continue;
-        const isKnown = project.files.has(path);
+        const isKnown = project.files.has(path) || project.ignored.has(path);
         // The set of project files may have changed, so scan again.
         if (nameOf(file) === '.gitignore' || ((isMix || path.startsWith('../')) && !isKnown)) delete project.walk;
         else if (isKnown || (isSourceOrManifest(path) && project.walk?.complete && !project.walk.leavesOut(file))) project.stale.add(path);
@@ -254,6 +269,21 @@ const isSourceOrManifest = (path: string): boolean => isElixir(path) || isProjec
 /** Whether a file of a project belongs to its `sources`. */
 const isSource = (path: string): boolean => manifestKindOf(path) === undefined && !isSiblingMixFile(path) && !isTemplate(path);
 
+/** Returns what the project keeps of a file's text. No analysis, report or cache gets the secrets of an ignored template. */
+function keptTextOf({ ignored }: Project, path: string, text: string | undefined): string | undefined {
+  if (text === undefined || (isTemplate(path) && !nodeLocalCallPattern.test(text))) return undefined;
+  return ignored.has(path) ? withSecretsHidden(text, path) : text;
+}
+
+function unignoredTextsOf(project: Project | undefined): ReadonlyMap<string, string> {
+  if (!project?.ignored.size) return project?.files ?? new Map();
+  return new Map([...project.files].filter(([path]) => !project.ignored.has(path)));
+}
+
+/** Returns the texts that cached results depend on. Which templates are ignored decides which edits are offered, so that is one too. */
+const recordedTextsOf = ({ files, ignored }: Pick<Project, 'files' | 'ignored'>): ReadonlyMap<string, string> =>
+  ignored.size === 0 ? files : new Map(files).set('.gitignore', [...ignored].join('\n'));
+
 /** Updates the project's texts. An undefined text removes the file. */
 function applyFileChanges(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
@@ -267,7 +297,8 @@ function applyFileChanges(project: Project, changes: ReadonlyMap<string, string 
   project.whole = undefined;
 }
 
-const buildProjectFacts = ({ root, manifests, sources }: Project): ProjectFacts => buildProject({ root, texts: manifests, sources });
+const buildProjectFacts = ({ root, manifests, sources, ignored }: Project): ProjectFacts =>
+  buildProject({ root, texts: manifests, sources, ignored });
 
 function frozenCopyOf(project: Project, empty: Sources, recorder: Recorder): FrozenProject {
   const [files, manifests] = [new Map(project.files), new Map(project.manifests)];
@@ -278,19 +309,19 @@ function frozenCopyOf(project: Project, empty: Sources, recorder: Recorder): Fro
     .with(new Map(elixir.map(({ path, text, earlier }) => [path, earlier?.text ?? text])))
     .with(new Map(edited.map(({ path, text }) => [path, text])))
     .with(new Map());
-  recorder.attach(sources, files);
-  const facts = buildProject({ root: project.root, texts: manifests, sources });
+  const { ignored } = project;
+  recorder.attach(sources, recordedTextsOf({ files, ignored }));
+  const facts = buildProject({ root: project.root, texts: manifests, sources, ignored });
   return {
     facts,
     sourceOf: (_root, path, text) => sources.of(path, text),
     textOf: (_root, path) => files.get(path),
-    withText: (root, path, text) => buildProject({ root, texts: new Map(manifests).set(path, text), sources }),
+    withText: (root, path, text) => buildProject({ root, texts: new Map(manifests).set(path, text), sources, ignored }),
   };
 }
 
-/** Whether `mix`, the text of a `mix.exs`, declares an umbrella that has an app at the relative `path`. */
-function isAppOf(mix: string | undefined, path: string | undefined): boolean {
-  const apps = appsPathOf(mix ?? '');
+/** Whether an umbrella with this `apps_path` has an app at the relative `path`. */
+function isAppOf(apps: string | undefined, path: string | undefined): boolean {
   const inside = apps === undefined ? undefined : pathWithin(apps, path ?? '');
   return !!inside && !inside.includes('/');
 }

@@ -118,6 +118,19 @@ export interface ReproduceArguments extends LabFile {
   readonly uri: string;
 }
 
+/** Request to the server: the `ScriptOutline` of `{ text }`, a `mix.exs` or a config file. Null if it has a syntax error. */
+export const scriptOutlineRequest = 'netsplit/scriptOutline';
+
+export interface ScriptOutline {
+  readonly appsPath: string | undefined;
+  readonly configPath: string | undefined;
+  readonly dependencies: readonly string[];
+  readonly startsApplication: boolean;
+  readonly namesRepo: boolean;
+  /** The kinds of file in `test/netsplit` that `mix test` would warn about. */
+  readonly unignored: readonly ('race' | 'drill')[];
+}
+
 /** Request to the server: the races in `{ text }`, a race file, which is only parsed. Answered with `RacesInFile`. */
 export const racesInFile = 'netsplit/racesInFile';
 
@@ -149,6 +162,8 @@ export interface DrillsInFile {
  */
 export interface BaselineParams {
   readonly includeBaseline?: boolean;
+  /** Only for code actions. Without it, a project that is still loading is left out. */
+  readonly waitsForProject?: boolean;
 }
 
 /** The server's `initializationOptions`. All are optional, so that any editor can start it. */
@@ -289,22 +304,8 @@ export interface Evidence {
   readonly findings: readonly (Omit<FindingFacts, 'rule'> & { readonly rule: string; readonly uri: string })[];
 }
 
-/** Request to the server: how the Mix project in the folder `{ uri }` is deployed. `ReleaseSetupParams` → `ReleaseSetup`, or null. */
-export const releaseSetupRequest = 'netsplit/releaseSetup';
-
-/** Request to the server: checks a change to the Mix project in a folder. `OutlookParams` → `ChangeOutlook`, or null. */
-export const outlookRequest = 'netsplit/outlook';
-
 /** Request to the server: calls a function of `design/show/planner.ts`. `{ call }` → its result, both as text. */
 export const planRequest = 'netsplit/plan';
-
-/** With `files`, the answer is for the project as it would be after that change. */
-export type ReleaseSetupParams = FileParams & Partial<OutlookParams>;
-
-export interface OutlookParams extends FileParams {
-  /** The new and changed files, relative to the folder. */
-  readonly files: readonly { readonly path: string; readonly text: string }[];
-}
 
 /** Request to the server: returns the facts about a file's project that a diagnosis needs. `ClusterFactsParams` → `ClusterFacts`. */
 export const clusterFactsRequest = 'netsplit/clusterFacts';

@@ -80,7 +80,10 @@ export function prepareAllSuggestions(
       ? { ...edit, range: { start: Math.max(top, range.start), end: Math.max(top, range.end) } }
       : { ...edit, range, path };
   return suggestions.flatMap(({ edits, ...label }, index) => {
-    const prepared = prepareSuggestion({ ...label, edits: edits.map(own) }, context);
+    const ignored = edits.find(({ path }) => path !== undefined && project?.ignored.has(path));
+    const prepared = ignored
+      ? { title: label.title, reason: `changes \`${ignored.path}\`, which git ignores` }
+      : prepareSuggestion({ ...label, edits: edits.map(own) }, context);
     if ('edits' in prepared && staysInCells(settings.path, text, prepared.edits)) return prepared;
     onRefusal?.('reason' in prepared ? prepared : { title: prepared.title, reason: 'changes the notebook outside its cells' }, index);
     return [];

@@ -56,14 +56,6 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
   const seen = new Set<string>();
   let complete = true;
 
-  const ignoreFileIn = async (folder: string): Promise<readonly IgnoreFile[]> => {
-    const text = await textOf(files, placeIn(folder, '.gitignore'));
-    if (text === undefined) return [];
-    const known = ignoreFilesOf(files);
-    if (known.get(folder)?.text !== text) known.set(folder, { folder, text, matches: ignoreFileMatcher(text, files.ignoresCase) });
-    return [known.get(folder) as IgnoreFile];
-  };
-
   const add = async (file: string, real: string, ignores: readonly IgnoreFile[]): Promise<void> => {
     if (!(await wanted(file)) || isIgnored(ignores, file)) return;
     seen.add(real);
@@ -85,7 +77,7 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
       return;
     }
     seen.add(real);
-    const own = entries.some(({ name }) => name === '.gitignore') ? await ignoreFileIn(folder) : [];
+    const own = entries.some(({ name }) => name === '.gitignore') ? await ignoreFileIn(files, folder) : [];
     all.push(...own);
     const ignores = [...outer, ...own];
     for (const { name, kind } of [...entries].sort((a, b) => (a.name < b.name ? -1 : 1))) {
@@ -105,9 +97,7 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
     else if (target?.kind === 'directory' && !isIgnored(ignores, `${link}/`)) await visit(link, placeIn(start, path), ignores);
   };
 
-  const above = (await Promise.all((await around(start)).slice(1).reverse().map(ignoreFileIn))).flat();
-  // If the start folder itself is ignored, it was requested explicitly, so disregard the outer `.gitignore` files.
-  const outer = isIgnored(above, `${start}/`) ? [] : above;
+  const outer = await ignoreFilesAbove(files, around, start);
   const all: IgnoreFile[] = [...outer];
   await visit(start, start, outer);
   for (let link = links.shift(); link; link = links.shift()) await follow(link.place, link.ignores);
@@ -120,6 +110,34 @@ export async function walk(files: FileSystem, around: AncestorLookup, start: str
       refused.some((folder) => pathWithin(folder, place) !== undefined) ||
       isIgnored(all, place),
   };
+}
+
+/** Whether git ignores the file at `path` below `start`, or a folder on the way to it. The file need not exist. */
+export async function isIgnoredBelow(files: FileSystem, around: AncestorLookup, start: string, path: string): Promise<boolean> {
+  const ignores = [...(await ignoreFilesAbove(files, around, start))];
+  const names = path.split('/');
+  let place = start;
+  for (const [at, name] of names.entries()) {
+    ignores.push(...(await ignoreFileIn(files, place)));
+    place = placeIn(place, name);
+    if (isIgnored(ignores, at < names.length - 1 ? `${place}/` : place)) return true;
+  }
+  return false;
+}
+
+async function ignoreFileIn(files: FileSystem, folder: string): Promise<readonly IgnoreFile[]> {
+  const text = await textOf(files, placeIn(folder, '.gitignore'));
+  if (text === undefined) return [];
+  const known = ignoreFilesOf(files);
+  if (known.get(folder)?.text !== text) known.set(folder, { folder, text, matches: ignoreFileMatcher(text, files.ignoresCase) });
+  return [known.get(folder) as IgnoreFile];
+}
+
+/** Returns the `.gitignore` files above `start`, outermost first. If they ignore `start`, it was requested explicitly, so none applies. */
+async function ignoreFilesAbove(files: FileSystem, around: AncestorLookup, start: string): Promise<readonly IgnoreFile[]> {
+  const folders = (await around(start)).slice(1).reverse();
+  const above = (await Promise.all(folders.map((folder) => ignoreFileIn(files, folder)))).flat();
+  return isIgnored(above, `${start}/`) ? [] : above;
 }
 
 /** Whether the folder is a linked git worktree. A submodule has a `.git` file too, which points into `.git/modules`. */

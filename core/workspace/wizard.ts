@@ -4,7 +4,7 @@ import { once } from '../incremental/reads';
 import type { ChangeOutlook, NodeCount, ReleaseSetup } from '../libraries/release-setup';
 import { type LintFinding, lintManifest, lintProject } from '../lint/linter';
 import type { Rule } from '../lint/rule';
-import { applicationAt } from '../project/application';
+import { type ApplicationOutline, applicationAt } from '../project/application';
 import { clusterEvidenceOf, withClusterSetting } from '../project/evidence';
 import { formationOf, projectDiscoverySites } from '../project/formation/formation';
 import type { Contradiction } from '../project/formation/model';
@@ -43,13 +43,18 @@ function nodeCountOf(project: ProjectFacts, relative: (path: string) => string):
   return stated && { count: stated.nodes, path: relative(stated.path), source: /\.exs?$/.test(stated.path) ? 'list' : 'replicas' };
 }
 
-/** Reads the application and its deployment as they would be with these files. Runs no rule, and writes nothing. */
+export async function applicationIn(workspace: Workspace, folder: string): Promise<ApplicationOutline | undefined> {
+  const opened = await open(workspace, folder);
+  return opened && applicationAt(opened.project, opened.inner);
+}
+
+/** Reads the deployment as it would be with these files. Runs no rule, and writes nothing. */
 export async function releaseSetupAt(workspace: Workspace, folder: string, files: ChangedFiles = []): Promise<ReleaseSetup | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
   const { project, inner, relative } = opened;
   const supposed = files.length > 0 ? project.supposing(textsOf(inner, files)) : project;
-  return { ...releaseSetupOf(supposed, relative), application: applicationAt(supposed, inner), nodeCount: nodeCountOf(supposed, relative) };
+  return { ...releaseSetupOf(supposed, relative), nodeCount: nodeCountOf(supposed, relative) };
 }
 
 /** The files that say how the nodes connect: the deployment, the configuration, and the code that sets up discovery. */
@@ -91,7 +96,7 @@ export async function outlookAt(
   const [before, after] = [checkerOf(project), checkerOf(supposed)];
   // An edit moves the lines that a message cites.
   const keyOf = ({ rule, message }: LintFinding) => `${rule.id} ${message.replace(/\d+/g, '')}`;
-  const findings: Parameters<typeof describe>[0][] = [];
+  const findings: ChangeOutlook['findings'][number][] = [];
   const unchanged = texts.size > 0 ? connectionFilesOf(supposed, workspace.projects.pathsOf(root)) : [];
   for (const path of new Set([...texts.keys(), ...unchanged])) {
     if (path.startsWith('../')) continue;
@@ -102,14 +107,14 @@ export async function outlookAt(
     for (const finding of found) {
       const index = known.indexOf(keyOf(finding));
       const line = lineAt(lineStarts(supposed.textOf(path) ?? ''), finding.range.start) + 1;
+      const [message, rule] = [finding.message, finding.rule.id];
       if (index >= 0) known.splice(index, 1);
-      else findings.push({ place: { path, line }, message: finding.message, rule: finding.rule.id });
+      else findings.push({ path: relative(path), line, rule, text: describe({ place: { path, line }, message, rule }) });
     }
   }
   const earlier = new Set(formationOf(project).contradictions.map(({ message }) => message));
   return {
-    findings: findings.map(describe),
-    origins: findings.map(({ place, rule }) => ({ path: relative(place.path), line: place.line, rule })),
+    findings,
     obstacles: contradictions.map((one) => ({
       text: describe(one),
       isNew: !earlier.has(one.message),

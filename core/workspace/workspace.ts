@@ -2,14 +2,14 @@ import { once } from '../incremental/reads';
 import { type Configuration, emptyConfiguration, isExcluded, type Level } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import { isConfigured, levelOf } from '../lint/severity';
-import { isElixir, type LintFileType, lintFileTypeOf, manifestKindOf } from '../project/manifests';
+import { isElixir, type LintFileType, lintFileTypeOf, manifestKindOf, releaseTemplates } from '../project/manifests';
 import { isNotebook } from '../text/livebook';
 import { type AncestorLookup, createAncestorLookup, innermostFolderOf } from './ancestor-lookup';
 import { type ConfigurationFile, type Configurations, createConfigurations } from './configurations';
 import type { FileSystem } from './files';
 import { folderOf, nameOf, pathWithin } from './places';
 import { createProjects, type Projects, type ProjectsOptions } from './projects';
-import { type WalkOptions, type WalkResult, walk } from './walk';
+import { isIgnoredBelow, type WalkOptions, type WalkResult, walk } from './walk';
 
 export interface WorkspaceOptions extends Omit<ProjectsOptions, 'around'> {
   /** The folders that the user has opened or named. */
@@ -47,6 +47,8 @@ export interface FileSettings {
   readonly configuration?: ConfigurationFile;
   /** Whether the configuration excludes the file. */
   readonly isExcluded: boolean;
+  /** Set for a release template that git ignores. It is read for the release's settings, but not linted. */
+  readonly isIgnored?: true;
   readonly rpcWrappers: readonly string[];
   /** Whether the strict profile is on. */
   readonly strict: boolean;
@@ -90,7 +92,8 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
       // counts as part of that project's tests.
       const base = read ? folderOf(read.file) : enclosing && (await projects.outermostOf(enclosing));
       const seen = (base && pathWithin(base, file)) ?? path;
-      const subject = lintFileTypeOf(path, root !== undefined);
+      const isIgnored = root !== undefined && releaseTemplates.includes(path) && (await isIgnoredBelow(files, around, root, path));
+      const subject = isIgnored ? undefined : lintFileTypeOf(path, root !== undefined);
       return {
         file,
         path,
@@ -103,6 +106,7 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
         identity: once(() => JSON.stringify([path, seen, configuration], (_, value) => (value instanceof Map ? [...value] : value))),
         ...(root !== undefined && { root }),
         ...(subject && { subject }),
+        ...(isIgnored && { isIgnored }),
         ...(read && { configuration: read }),
       };
     },

@@ -1,14 +1,13 @@
 /** Adds a recipe's children to the project's supervision tree, and gives it one if it has none. */
 
 import { isEmptyList } from '../../core/elixir/ir';
-import { prependChildren } from '../../core/project/additions/child-list';
+import { childListOf, prependChildren } from '../../core/project/additions/child-list';
 import { backtickedName } from '../../core/text/markdown';
-import { applyEdits } from '../../core/text/positions';
 import { discoveryChildFor } from './libcluster/discovery';
-import { callbackModuleOf, withCallbackModule } from './mix-file';
+import { callbackModuleOf, editMix, withCallbackModule } from './mix-file';
 import type { InstallTarget } from './recipe';
-import { applicationModule, childListOf, hasServer, insertChildren, insertChildrenBeforeServer } from './supervision';
-import { exprsOf, factsIn } from './syntax';
+import { applicationModule, hasServer, insertChildren, insertChildrenBeforeServer } from './supervision';
+import { exprsOf } from './syntax';
 
 export const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
 
@@ -23,7 +22,9 @@ export function addChildren(children: readonly string[], used: readonly string[]
   const isNew = supervisors.length === 0 && !hasCallback;
   const files = () => [main, ...others].flatMap((path) => draft.factsOf(path) ?? []);
   const missing = children.filter((child) => !starts(child)).map(write);
-  const list = isNew ? childListOf([factsIn(applicationModule(write('MyApp')), main)]) : childListOf(files());
+  const what = isNew ? 'The supervision tree.' : 'Supervises the new processes.';
+  if (isNew) draft.create(main, applicationModule(write('MyApp')), what);
+  const list = childListOf(files());
   if (!list) {
     const names = missing.map((child) => `\`${child}\``).join(', ');
     if (missing.length > 0) draft.note('code', `The list of your application's children was not found. Add ${names} to it.`);
@@ -39,7 +40,7 @@ export function addChildren(children: readonly string[], used: readonly string[]
   const required = [...used, ...children].filter((child) => child !== discoveryChildFor(project) && starts(child)).map(write);
   const order = { after, shared, required, supervisors: files().filter((file) => file.path !== path) };
   const early = insertChildrenBeforeServer(list, rest, order);
-  const edit = rest.length > 0 ? [early ?? insertChildren(list, rest, after)] : [];
+  const edit = rest.length > 0 ? (early ?? insertChildren(list, rest, after)) : undefined;
   const isBesideServer = files().some((file) => hasServer(exprsOf(file)));
   const isLate = isBesideServer && rest.length > 0 && !early;
   if (isLate)
@@ -47,20 +48,14 @@ export function addChildren(children: readonly string[], used: readonly string[]
       'code',
       `In ${backtickedName(path)}, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
     );
-  if (isNew) draft.create(path, applyEdits(list.file.text, edit), 'The supervision tree.');
-  else if (missing.length > 0)
+  if (missing.length > 0)
     draft.editUnless(list.doubt, path, () => {
-      const what = 'Supervises the new processes.';
-      draft.apply(path, edit[0], what);
+      draft.apply(path, edit, what);
       const edited = repo && childListOf(files());
       if (edited) draft.apply(path, prependChildren(edited, [repo]), what);
     });
-  if (!hasCallback) nameCallbackModule(mix, draft.factsOf(main)?.modules[0]?.name ?? write('MyApp.Application'), target);
+  const module = draft.factsOf(main)?.modules[0]?.name ?? write('MyApp.Application');
+  const byHand = `Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`;
+  if (!hasCallback) editMix(draft, (text) => withCallbackModule(text, module), 'Starts the application.', byHand);
   return isBesideServer && !isLate;
-}
-
-function nameCallbackModule(mix: string, module: string, { draft }: InstallTarget): void {
-  const edited = withCallbackModule(mix, module);
-  if (edited === undefined) draft.note('code', `Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`);
-  else draft.edit('mix.exs', edited, 'Starts the application.');
 }

@@ -1,15 +1,10 @@
 /** Templates are written for three nodes; this fits their lists of nodes and their drills to the size of a design. */
-import type { NodeList } from './deployment/topology';
-
-const sampleNodeListPattern = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
+import { literalNodes, type NodeList } from './deployment/topology';
 
 /** Replaces the sample list `[:shop@a, :shop@b, :shop@c]` in a config template with `count` nodes. */
-export function withMembers(text: string, count: number): string {
-  return text.replace(sampleNodeListPattern, (_line, outer: string, call: string, key: string, app: string) => {
-    const names = sampleNodes(app, count).map((node) => `:${node}`);
-    const nodes = count > 7 ? `for(i <- 1..${count}, do: :"${app}@node#{i}")` : `[${names.join(', ')}]`;
-    return `${outer}${call} ${key}${nodes}`;
-  });
+export function withMembers(text: string, app: string, count: number): string {
+  const computed = { setup: [], expression: `for(i <- 1..${count}, do: :"${app}@node#{i}")` };
+  return withNamedMembers(text, count > 7 ? computed : literalNodes(sampleNodes(app, count)));
 }
 
 export function sampleNodes(app: string, count: number): readonly string[] {

@@ -92,14 +92,14 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const sized = (template: string) => (recipe.drillsAllMembers ? withDrillNodes(template, members) : template);
   const { connected, sends } = options[option];
   const broadcasts = sends !== undefined && mentionsPubSub(recipe) && answers.network !== 'none';
-  const usesAdapter = (broadcasts || option === 'pubsub') && project.deployment?.application?.hasPubSubAdapter;
+  const usesAdapter = (broadcasts || option === 'pubsub') && project.hasPubSubAdapter;
   const needsMesh = (connected !== undefined || broadcasts) && !recipe.connectsNodes && !usesAdapter;
   // Code that only broadcasts also works on one node, so it adds no topology for development beside `DNSCluster`.
   const keepsDiscovery = broadcasts && hasOtherDiscovery(project);
   const isCutOff = needsMesh && answers.network === 'none' && option !== 'libcluster';
   const plan = needsMesh && !isCutOff && !keepsDiscovery ? planFor(recipe, project, answers, sampleNodes(app, members)) : undefined;
   const placed = (text: string) => (plan ? withPlannedMembers(text, plan) : text);
-  const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members));
+  const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), app, members));
   // The plan decides which discovery the project gets, if any.
   const own = plan?.isRequested ? { pieces: [], needs: [] } : recipe;
   const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
@@ -136,6 +136,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
       ],
       ...(needsMesh && { needsMesh }),
       ...(needs && { needs }),
+      drillFlags: recipe.drillFlags,
       tested: coverageOf(option, key),
     },
     isUnchanged ? project.deployment : undefined,

@@ -5,11 +5,10 @@ import { insertSettings, settingsEndIn } from '../../core/project/additions/sett
 import { environmentBit, environmentsAt, environmentsOfPath } from '../../core/project/environment';
 import { applyEdits, contains } from '../../core/text/positions';
 import type { Draft } from './draft';
-import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
 import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guarded, otherGuardsIn } from './release-guard';
-import { factsIn } from './syntax';
+import { factsIn, importsOf, withLineBreaks } from './syntax';
 import { indented, onOneLine } from './text';
 import type { ProjectFacts } from './types';
 
@@ -53,24 +52,25 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
   });
 }
 
-/** The file names of the `import_config` calls of a file. An interpolation is `#{}`, and a name that is no string is empty. */
-export const importsOf = ({ exprs }: FileFacts): readonly string[] =>
-  exprs.flatMap((e) =>
-    e.kind === 'call' && e.name === 'import_config' ? e.args.map((arg) => (arg.kind === 'string' ? labelOf(arg) : '')) : [],
-  );
+export const importsConfig = ({ declarations }: FileFacts): boolean =>
+  declarations.some(({ subject }) => subject === 'Config' || subject === 'Mix.Config');
+
+/** Adds settings at the end of a config file, but before its `import_config`. Creates the file if it is missing. */
+export function addSettings(draft: Draft, path: string, code: string, what: string): void {
+  const [text, file] = [draft.read(path) ?? '', draft.factsOf(path)];
+  const added = applyEdits(text, [insertSettings(text, file ? settingsEndIn(file) : text.length, code)]);
+  const header = text === '' || (file && !importsConfig(file)) ? 'import Config\n\n' : '';
+  draft.edit(path, `${header}${header ? added.trim() : added.trimEnd()}\n`, what);
+}
 
 /** The `config` folder of a project. */
 export class Configuration {
-  private readonly folder: string;
-
   constructor(
     private readonly draft: Draft,
     private readonly project: ProjectFacts,
     /** In an umbrella, the module that only a release with this application has. */
     private readonly guard?: string,
-  ) {
-    this.folder = project.configFolder ?? 'config';
-  }
+  ) {}
 
   /** Returns every setting of this application and key in the files of `configPathsOf`, unless another application guards it. */
   find(app: string, key: string): readonly Setting[] {
@@ -89,11 +89,12 @@ export class Configuration {
    * umbrella, runtime settings that need a variable get a guard.
    */
   add(name: string, template: string, what: string): { readonly path: string; readonly text: string } {
+    const { configFolder = 'config' } = this.project;
     const forTests = name === 'test.exs';
-    const main = this.draft.factsOf(`${this.folder}/config.exs`);
+    const main = this.draft.factsOf(`${configFolder}/config.exs`);
     const isInline = forTests && !(main && importsOf(main).some((one) => /(?:#\{\}|^test)\.exs$/.test(one)));
-    const path = name === 'runtime.exs' ? runtimeConfigOf(this.project) : `${this.folder}/${isInline ? 'config.exs' : name}`;
-    const existing = this.draft.read(path) ?? 'import Config\n';
+    const path = name === 'runtime.exs' ? runtimeConfigOf(this.project) : `${configFolder}/${isInline ? 'config.exs' : name}`;
+    const existing = this.draft.read(path) ?? '';
     const file = this.draft.factsOf(path);
     const environment = file?.declarations.some(({ subject }) => subject === 'Mix.Config') ? 'Mix.env()' : 'config_env()';
     const blocks = template
@@ -111,8 +112,7 @@ export class Configuration {
     const written = (some: readonly string[]) => (guard && some.length > 0 ? [guarded(some.join('\n\n'), guard)] : some).map(placed);
     const own = blocks.filter((block) => isPresent(block) || !this.has(block, forTests));
     const missing = written(own.filter((block) => !isPresent(block)));
-    const edit = insertSettings(existing, file ? settingsEndIn(file) : existing.length, missing.join('\n\n'));
-    if (missing.length > 0) this.draft.edit(path, `${applyEdits(existing, [edit]).trimEnd()}\n`, what);
+    if (missing.length > 0) addSettings(this.draft, path, missing.join('\n\n'), what);
     return {
       path,
       text: written(own)
@@ -133,7 +133,11 @@ export class Configuration {
       if (!same) continue;
       const call = `config :${app}, ${/^[A-Z]/.test(key) ? key : `:${key}`}`;
       const suggested = onOneLine(block);
-      const comparison = suggested.startsWith('config ') ? `Compare it with \`${suggested}\`.` : 'Check that it suits the new code.';
+      const isPlain = suggested.startsWith('config ');
+      const check = isPlain ? `Compare it with \`${suggested}\`.` : 'Check that it suits the new code.';
+      const comparison = found.some(({ inProduction }) => inProduction)
+        ? check
+        : `Production lacks it, so set it there too${isPlain ? `: \`${suggested}\`` : ''}.`;
       if (!forTests) this.draft.note('code', `${same.path} already has \`${call}\`, which was not changed. ${comparison}`);
       return true;
     }

@@ -1,78 +1,44 @@
 /** The modules and tables that a project has already, and whether generated code would define one of them again. */
-import { functionClauseOf } from '../../core/elixir/facts';
+
+import { type FileFacts, functionClauseOf, onceFor } from '../../core/elixir/facts';
 import { type Expr, keywordValue, labelOf } from '../../core/elixir/ir';
-import { getOrCreate } from '../../core/text/collections';
+import type { ApplicationOutline } from '../../core/project/application';
 import { factsIn } from './syntax';
 import type { CodeFile, DefinedNames, DefinitionSite, MixProjectReader } from './types';
 
-/** Limits the folders, the source files and the migrations to read, each counted separately. */
-const maxPathsRead = 3000;
-const readBatchSize = 64;
-
-/** Collects the modules in `lib` and `test/support` (breadth first), and the tables in `structure.sql` and the newest migrations. */
-export async function readDefinedNames({ list, read, peek = read }: MixProjectReader, migrationsFolder: string): Promise<DefinedNames> {
-  const sources: string[] = [];
-  let folders = ['lib', 'test/support'];
-  for (let listed = 0; folders.length > 0 && sources.length < maxPathsRead;) {
-    listed += folders.length;
-    const paths = (await inBatches(folders, async (folder) => (await list(folder)).map((name) => `${folder}/${name}`))).flat();
-    sources.push(...paths.filter((path) => path.endsWith('.ex')));
-    folders = paths.filter((path) => path.lastIndexOf('.') < path.lastIndexOf('/')).slice(0, maxPathsRead - listed);
-  }
-  const modules = new Map<string, DefinitionSite>();
-  const found = await inBatches(sources.slice(0, maxPathsRead), async (path) => {
-    const text = (await peek(path)) ?? '';
-    const origin: DefinitionSite = [path, checksum(text)];
-    return modulesIn(text).map((name) => [name, origin] as const);
-  });
-  for (const [name, origin] of found.flat()) modules.set(name, origin);
-
-  const migrations = (await list(migrationsFolder))
-    .filter((name) => /^\d+_.*\.exs$/.test(name))
-    .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
-    .slice(-maxPathsRead)
-    .map((name) => `${migrationsFolder}/${name}`);
-  const dump = migrationsFolder.replace(/migrations$/, 'structure.sql');
+/** Collects the modules in `lib` and `test/support`, and the tables in `structure.sql` and the migrations. */
+export async function readDefinedNames(
+  { sources, modulesOf }: ApplicationOutline,
+  migrationsFolder: string,
+  read: MixProjectReader['read'],
+): Promise<DefinedNames> {
+  const matching = (test: (path: string) => boolean) => [...sources].filter(([path]) => test(path));
+  const modules = matching((path) => /^(?:lib|test\/support)\/.*\.ex$/.test(path)).flatMap(([path, source]) =>
+    modulesOf(source).map((name) => [name, [path, checksumOf(source)]]),
+  );
   const tables = new Map<string, DefinitionSite>();
-  for (const [path, text] of await inBatches([dump, ...migrations], async (path) => [path, (await peek(path)) ?? ''] as const)) {
-    const origin: DefinitionSite = [path, checksum(text)];
-    for (const { drops, creates } of tableChangesIn(text, path)) {
-      if (drops) tables.delete(drops);
-      if (creates) tables.set(creates, origin);
+  const replay = (changes: readonly TableChange[], site: DefinitionSite) => {
+    for (const { drops = '', creates } of changes) {
+      tables.delete(drops);
+      if (creates) tables.set(creates, site);
     }
-  }
+  };
+  const dump = migrationsFolder.replace(/migrations$/, 'structure.sql');
+  replay(sqlChangesIn((await read(dump)) ?? ''), [dump, 0]);
+  const versionOf = (path: string) =>
+    Number(path.startsWith(migrationsFolder) && /^\/(\d+)_/.exec(path.slice(migrationsFolder.length))?.[1]);
+  for (const [path, source] of matching((path) => versionOf(path) > 0).sort(([a], [b]) => versionOf(a) - versionOf(b)))
+    if (source.has(/table|view/i)) replay(source.derived(tableChangesIn), [path, checksumOf(source)]);
   return { modules: Object.fromEntries(modules), tables: Object.fromEntries(tables) };
 }
 
-async function inBatches<T>(paths: readonly string[], each: (path: string) => Promise<T>): Promise<T[]> {
-  const results: T[] = [];
-  for (let at = 0; at < paths.length; at += readBatchSize)
-    results.push(...(await Promise.all(paths.slice(at, at + readBatchSize).map(each))));
-  return results;
-}
+const checksumOf = onceFor(({ text }: { readonly text: string }) => checksum(text));
 
 export function checksum(text: string): number {
   let sum = 0;
   for (let at = 0; at < text.length; at++) if (text[at] !== '\r') sum = (Math.imul(sum, 31) + text.charCodeAt(at)) | 0;
   return sum;
 }
-
-/** Returns the modules and protocols that a file defines. Nested ones get their full names. */
-function modulesIn(text: string): readonly string[] {
-  const heads = [...text.matchAll(/^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)/gm)];
-  // Most files have a single top-level module, and parsing them all would take seconds.
-  if (heads.length <= 1 && !/^\s/.test(heads[0]?.[0] ?? '')) return heads.map(([, name = '']) => name);
-  return remembered(knownModules, text, () => factsIn(text).modules.map(({ name }) => name));
-}
-
-/** The editor reads the project again and again, and few of its files change. */
-function remembered<Value>(known: Map<string, Value>, text: string, compute: () => Value): Value {
-  if (known.size > maxPathsRead) known.clear();
-  return getOrCreate(known, `${text.length} ${checksum(text)}`, compute);
-}
-
-const knownModules = new Map<string, readonly string[]>();
-const knownChanges = new Map<string, readonly TableChange[]>();
 
 interface TableChange {
   readonly creates?: string | undefined;
@@ -103,19 +69,14 @@ function tableOf(e: Expr | undefined): string | undefined {
 }
 
 /** Returns the tables of the default schema that a migration creates, drops or renames, in order. Ignores its rollback code. */
-function tableChangesIn(text: string, path: string): readonly TableChange[] {
-  if (path.endsWith('.sql')) return sqlChangesIn(text);
-  if (!/table|view/i.test(text)) return [];
-  return remembered(knownChanges, text, () => {
-    const file = factsIn(text);
-    const up = file.exprs.filter((e) => functionClauseOf(file, e)?.def.name !== 'down').sort((a, b) => a.range.start - b.range.start);
-    const rollbacks = up.flatMap((e) => (e.kind === 'call' && e.name === 'execute' ? e.args.slice(1) : []));
-    return up.flatMap((e): TableChange | readonly TableChange[] => {
-      if (e.kind === 'string' || e.kind === 'sigil') return rollbacks.includes(e) ? [] : sqlChangesIn(labelOf(e));
-      const [table, to] = e.kind === 'call' ? [tableOf(e.args[0]), tableOf(keywordValue(e.args[1], 'to'))] : [];
-      if (/^create(?:_if_not_exists)?$/.test(labelOf(e))) return { creates: table };
-      return /^drop(?:_if_exists)?$/.test(labelOf(e)) || to ? { drops: table, creates: to } : [];
-    });
+function tableChangesIn(file: FileFacts): readonly TableChange[] {
+  const up = file.exprs.filter((e) => functionClauseOf(file, e)?.def.name !== 'down').sort((a, b) => a.range.start - b.range.start);
+  const rollbacks = up.flatMap((e) => (e.kind === 'call' && e.name === 'execute' ? e.args.slice(1) : []));
+  return up.flatMap((e): TableChange | readonly TableChange[] => {
+    if (e.kind === 'string' || e.kind === 'sigil') return rollbacks.includes(e) ? [] : sqlChangesIn(labelOf(e));
+    const [table, to] = e.kind === 'call' ? [tableOf(e.args[0]), tableOf(keywordValue(e.args[1], 'to'))] : [];
+    if (/^create(?:_if_not_exists)?$/.test(labelOf(e))) return { creates: table };
+    return /^drop(?:_if_exists)?$/.test(labelOf(e)) || to ? { drops: table, creates: to } : [];
   });
 }
 
@@ -146,13 +107,13 @@ export function collisionOf(
   freeName?: string,
 ): Collision | undefined {
   const collisions = files.flatMap(({ path, text, edit }) => {
-    if (edit) return [];
     const isMigration = path.includes('/migrations/');
-    const created = () =>
-      isMigration ? tableChangesIn(text, path).flatMap(({ creates }) => creates ?? []) : path.endsWith('.ex') ? modulesIn(text) : [];
+    if (edit || !(isMigration || path.endsWith('.ex'))) return [];
+    const created = (file: FileFacts) =>
+      isMigration ? tableChangesIn(file).flatMap(({ creates }) => creates ?? []) : file.modules.map(({ name }) => name);
     // Without a project there is no parser, and only a library's table can be in the way.
     const names = defined
-      ? created()
+      ? created(factsIn(text))
       : [...libraryByTable.keys()].filter((name) => new RegExp(`(?:table\\(:|TABLE )${name}\\b`).test(text));
     const existing = (isMigration ? defined?.tables : defined?.modules) ?? {};
     return names.flatMap((name) => {

@@ -3,9 +3,8 @@ import type { FileFacts } from '../../core/elixir/facts';
 import { brokenCodeOf } from '../../core/lint/gate/broken-code';
 import type { Doubt } from '../../core/project/additions/items';
 import { applyEdits, lineAt, lineEnding, lineStarts, minimalEditBetween, type TextEdit } from '../../core/text/positions';
-import { withLineBreaks } from './line-breaks';
-import { factsIn } from './syntax';
-import type { CodeFile, GeneratedCode, ManualEdit, PlanConflict, Step, StepKind } from './types';
+import { factsIn, withLineBreaks } from './syntax';
+import type { CodeFile, GeneratedCode, PlanConflict, Step, StepKind } from './types';
 
 /** Makes a note of each text that is present. */
 export const notesOf = (kind: StepKind, ...texts: readonly (string | false | undefined)[]): readonly Step[] =>
@@ -13,8 +12,9 @@ export const notesOf = (kind: StepKind, ...texts: readonly (string | false | und
 
 export class Draft {
   readonly notes: Step[] = [];
-  readonly manual: ManualEdit[] = [];
+  readonly manual: CodeFile[] = [];
   private readonly written = new Map<string, CodeFile>();
+  private readonly purposes = new Map<string, ReadonlySet<string>>();
   private readonly conflicts: PlanConflict[] = [];
   private readonly proposed: (() => void)[] = [];
   private readonly withheld = new Set<string>();
@@ -33,6 +33,7 @@ export class Draft {
   /** Adds a generated file. Its text is never merged with an existing file at that path. */
   create(path: string, text: string, what: string): void {
     this.written.set(path, { path, text: /\.exs?$/.test(path) ? withLineBreaks(text) : text, what });
+    this.purposes.set(path, new Set([what]));
   }
 
   /** The current tree of a file. Without a project nothing is read, so that no parser is needed. */
@@ -53,7 +54,8 @@ export class Draft {
       const { newText } = minimalEditBetween(current ?? '', text);
       return void this.manual.push({ path, text: newText, what: `${what} This edit was not made, because it ${fault.reason}.` });
     }
-    const purposes = new Set([...(this.written.get(path)?.what.split(/(?<=\.) /) ?? []), what]);
+    const purposes = new Set(this.purposes.get(path)).add(what);
+    this.purposes.set(path, purposes);
     this.written.set(path, {
       path,
       text: text.replaceAll('\n', lineEnding(before ?? '')),

@@ -1,14 +1,15 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
 
-import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
+import { needsIgnoreFilter } from '../../core/project/mix';
+import { testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { addChildren, pubsubChild } from './children';
 import { Configuration } from './config-file';
-import { diskVariablesIn, productionCodeOf, suppliesVariable } from './deployment/existing';
+import { disksOf, productionCodeOf, suppliesVariable } from './deployment/existing';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { notesForImages } from './image-files';
 import { migrationPath } from './migrations';
-import { type ApplicationsKey, withApplication, withTestIgnoreFilter } from './mix-file';
+import { type ApplicationsKey, editMix, withApplication, withTestIgnoreFilter } from './mix-file';
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
@@ -43,11 +44,6 @@ end
   ],
 ];
 
-type InstallResult = Pick<
-  GeneratedCode,
-  'files' | 'children' | 'isSupervised' | 'dependencies' | 'configuration' | 'notes' | 'manual' | 'proposals' | 'conflicts'
->;
-
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
 export function install(
   general: Recipe,
@@ -55,7 +51,7 @@ export function install(
   app: string,
   write: (template: string) => string,
   deploy?: (target: InstallTarget) => Addition,
-): InstallResult {
+): Omit<GeneratedCode, 'module' | 'repo'> {
   const draft = new Draft(project.files);
   const settings = new Configuration(draft, project, guardModuleOf(project, (general.children ?? []).length > 0 || mentionsRepo(general)));
   const paths = project.supervisors ?? [];
@@ -67,15 +63,15 @@ export function install(
   if (first?.[0].startsWith('lib/')) draft.create(write(first[0]), write(first[1]), first[2]);
   const recipe = general.adapt?.(general, target) ?? general;
 
-  const services = repoAndPubSubNeedsOf(recipe, target);
-  const { usesRepo, usesPubSub, lacksRepo } = services;
+  const [usesRepo, usesPubSub] = [mentionsRepo(recipe), mentionsPubSub(recipe)];
+  const [lacksRepo, lacksPubSub] = [usesRepo && needsNewRepo(target), usesPubSub && needsNewPubSub(target)];
   const configuration = [...recipe.pieces, ...(lacksRepo ? repoSettings : [])].flatMap((piece) => addRecipeFile(piece, target));
   if (lacksRepo && project.repo === undefined) draft.create(`lib/${app}/repo.ex`, write(repoModule), 'The repo.');
   const added = deploy?.(target);
   if (added) configuration.push(...added.configuration, ...added.pieces.flatMap((piece) => addRecipeFile(piece, target)));
   completeRuntimeSettings(configuration, project, draft);
-  const needs = [...packagesFor(recipe, services, target), ...(added?.needs ?? [])];
-  const children = childrenFor([...(added?.children ?? []), ...(recipe.children ?? [])], services);
+  const needs = [...packagesFor(recipe, target), ...(added?.needs ?? [])];
+  const children = [lacksRepo ? 'MyApp.Repo' : [], lacksPubSub ? pubsubChild : [], added?.children ?? [], recipe.children ?? []].flat();
   const unstarted = children.filter((child) => !starts(child));
   const used = [...(usesRepo ? ['MyApp.Repo'] : []), ...(usesPubSub ? [pubsubChild] : [])];
   const isWanted = children.length > 0 || (used.length > 0 && paths.length > 0);
@@ -83,11 +79,13 @@ export function install(
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
   for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
-  if (recipe.pieces.some(([path]) => path === drillPath)) ignoreDrillFiles(draft);
+  const mix = draft.factsOf('mix.exs');
+  if (mix && recipe.pieces.some(([path]) => path === drillPath) && needsIgnoreFilter(mix, 'drill'))
+    editMix(draft, withTestIgnoreFilter, 'Adds `test_ignore_filters`.', ignoreFilterStep, 'drill');
 
-  addNotes(recipe, services, children, target);
+  addNotes(recipe, lacksRepo, children, target);
   // A store does not start without its settings, also if an earlier run wrote them.
-  const isStore = recipe.pieces.some(([, template]) => diskVariablesIn(template).length > 0);
+  const isStore = disksOf(recipe).length > 0;
   const needed = [...[...draft.files, ...configuration].map(({ path }) => path), ...(isStore ? [runtimeConfigOf(project)] : [])];
   draft.note(isStore ? 'boot' : 'deploy', ...notesForImages(needed, project));
   return {
@@ -96,7 +94,7 @@ export function install(
     ...(isSupervised && { isSupervised }),
     dependencies,
     configuration,
-    notes: draft.notes,
+    notes: draft.notes.toSorted((a, b) => Number(b.kind === 'packages') - Number(a.kind === 'packages')),
     ...(draft.manual.length > 0 && { manual: draft.manual }),
   };
 }
@@ -107,27 +105,30 @@ export const mentionsPubSub = (recipe: Recipe): boolean => anyTemplateMatches(re
 const hasMixFile = ({ files }: ProjectFacts): boolean => files.has('mix.exs');
 const isOnPostgres = ({ database }: ProjectFacts): boolean => (database ?? 'PostgreSQL') === 'PostgreSQL';
 
-/** Whether a recipe uses the repo and the PubSub, and whether they must be added to the project. */
-interface RepoAndPubSubNeeds {
-  readonly usesRepo: boolean;
-  readonly usesPubSub: boolean;
-  readonly hasOwnRepo: boolean;
-  readonly lacksRepo: boolean;
-  readonly lacksPubSub: boolean;
-}
-
-function repoAndPubSubNeedsOf(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): RepoAndPubSubNeeds {
-  const usesRepo = mentionsRepo(recipe);
-  const usesPubSub = mentionsPubSub(recipe);
+/** Whether the project must get a repo. Notes the steps for a new one, and for one that the code may not find. */
+function needsNewRepo({ project, app, draft, starts, write }: InstallTarget): boolean {
+  const note = (text: string) => draft.note('code', write(text));
   // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
-  const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
-  const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && !project.hasUnknownRepo && isOnPostgres(project);
-  // In an umbrella, a sibling application may start it.
-  const lacksPubSub = usesPubSub && hasMixFile(project) && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
-  return { usesRepo, usesPubSub, hasOwnRepo, lacksRepo, lacksPubSub };
+  const hasOwn = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
+  const isNew = hasMixFile(project) && !hasOwn && !project.hasUnknownRepo && isOnPostgres(project);
+  if (project.hasUnknownRepo)
+    note('`ecto_repos` is computed, so your repo is not known. Use it in place of `MyApp.Repo`, and move any new migration to its folder.');
+  else if (isNew) note('`MyApp.Repo` is new: it needs PostgreSQL on localhost. Run `mix ecto.create`, also with `MIX_ENV=test`.');
+  else if (hasMixFile(project) && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwn))
+    note('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
+  if ((isNew || productionCodeOf(project).includes(repoAddress)) && !suppliesVariable(project, 'DATABASE_URL'))
+    draft.note('boot', 'Set `DATABASE_URL`, and `ECTO_IPV6=true` if the database has only an IPv6 address.');
+  return isNew;
 }
 
-function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: RepoAndPubSubNeeds, { project, settings }: InstallTarget): Recipe['needs'] {
+function needsNewPubSub({ project, draft, starts, write }: InstallTarget): boolean {
+  if (!hasMixFile(project))
+    draft.note('code', write(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`));
+  // In an umbrella, a sibling application may start it.
+  return hasMixFile(project) && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
+}
+
+function packagesFor(recipe: Recipe, { project, settings }: InstallTarget): Recipe['needs'] {
   const lacksDriver = isOnPostgres(project) && project.locked?.postgrex === undefined;
   // Postgrex encodes JSON with Jason by default, but does not pull Jason in. A generated Phoenix project already lists Jason.
   const storesJson = recipe.needs.includes('oban') || anyTemplateMatches(recipe, /, :map\b|\bjsonb\b/);
@@ -135,45 +136,17 @@ function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: RepoAndPubSubNeed
     project.dependencies.includes('phoenix') || project.locked?.jason !== undefined || settings.find('postgrex', 'json_library').length > 0;
   return [
     ...recipe.needs,
-    ...(usesRepo ? ['ecto_sql'] : []),
-    ...(usesRepo && lacksDriver ? ['postgrex'] : []),
+    ...(mentionsRepo(recipe) ? ['ecto_sql', ...(lacksDriver ? ['postgrex'] : [])] : []),
     ...(hasMixFile(project) && storesJson && !hasJson && isOnPostgres(project) ? ['jason'] : []),
-    ...(usesPubSub ? ['phoenix_pubsub'] : []),
+    ...(mentionsPubSub(recipe) ? ['phoenix_pubsub'] : []),
   ];
 }
 
-function childrenFor(own: readonly string[], { lacksRepo, lacksPubSub }: RepoAndPubSubNeeds): readonly string[] {
-  return [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...own];
-}
-
-function repoAndPubSubNotes(
-  { usesRepo, usesPubSub, hasOwnRepo, lacksRepo }: RepoAndPubSubNeeds,
-  { project, starts }: InstallTarget,
-): readonly string[] {
-  const notes: string[] = [];
-  if (usesPubSub && !hasMixFile(project))
-    notes.push(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
-  if (usesRepo && project.hasUnknownRepo)
-    notes.push(
-      '`ecto_repos` is computed, so your repo is not known. Use it in place of `MyApp.Repo`, and move any new migration to its folder.',
-    );
-  else if (usesRepo && hasMixFile(project) && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
-    notes.push('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
-  if (lacksRepo) notes.push('`MyApp.Repo` is new: it needs PostgreSQL on localhost. Run `mix ecto.create`, also with `MIX_ENV=test`.');
-  return notes;
-}
-
 /** Adds a note for each step that is left to the user. */
-function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readonly string[], target: InstallTarget): void {
-  const { project, draft, write } = target;
-  const { lacksRepo } = services;
+function addNotes(recipe: Recipe, lacksRepo: boolean, children: readonly string[], { project, draft, write }: InstallTarget): void {
   const note = (text: string) => draft.note('code', write(text));
-  for (const text of repoAndPubSubNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
-  const needsUrl = lacksRepo || (services.usesRepo && productionCodeOf(project).includes(repoAddress));
-  if (needsUrl && !suppliesVariable(project, 'DATABASE_URL'))
-    draft.note('boot', 'Set `DATABASE_URL`, and `ECTO_IPV6=true` if the database has only an IPv6 address.');
   if (lacksRepo)
     draft.note('deploy', 'Run the migrations at each deploy. A release has no Mix: call `Ecto.Migrator` with its `eval` command.');
   const count = (text = '', sign = '') => text.split(write(sign)).length;
@@ -207,21 +180,7 @@ function addRecipeFile(
   return [];
 }
 
-function ignoreDrillFiles(draft: Draft): void {
-  const mix = draft.read('mix.exs');
-  if (mix === undefined || !ignoreFilterAdviceFor(mix, 'drill')) return;
-  const edited = withTestIgnoreFilter(mix);
-  if (edited !== undefined) draft.edit('mix.exs', edited, 'Adds `test_ignore_filters`.');
-  else
-    draft.note(
-      'drill',
-      `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
-    );
-}
+const addApplication = (key: ApplicationsKey, name: string, draft: Draft): void =>
+  editMix(draft, (mix) => withApplication(mix, key, name), `Adds :${name}.`, `Add \`:${name}\` to \`${key}\` in mix.exs.`);
 
-function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {
-  const mix = draft.read('mix.exs');
-  const edited = mix === undefined ? undefined : withApplication(mix, key, name);
-  if (edited === undefined) draft.note('code', `Add \`:${name}\` to \`${key}\` in mix.exs.`);
-  else draft.edit('mix.exs', edited, `Adds :${name}.`);
-}
+const ignoreFilterStep = `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`;

@@ -1,4 +1,5 @@
 /** The names in a project that a new snippet refers to, or must not take. */
+import type { SourceFile } from '../../core/analysis/sources/source-file';
 import { type FileFacts, moduleOf, parentOf } from '../../core/elixir/facts';
 import { children, descendants, isAlias, labelOf, pairsOf } from '../../core/elixir/ir';
 import { topologySettingsIn, topologySettingsOf } from './deployment/existing';
@@ -6,19 +7,24 @@ import type { KnownNames } from './snippets';
 import { factsIn, readsSetting } from './syntax';
 import type { ProjectFacts } from './types';
 
-/** `sources` are the snippet's document, and then the texts in which to look for a module that it refers to, the most relevant first. */
-export function knownNamesIn(sources: readonly string[], project?: ProjectFacts): KnownNames {
-  const [document = ''] = sources;
-  const files = sources.filter((text) => text === document || /:ra_machine|_env!?\(/.test(text)).map((text) => factsIn(text));
-  const modules = files.flatMap((file) => file.modules);
+/** `document` is the snippet's. `sources` are the files in which to look for a module that it refers to, the most relevant first. */
+export function knownNamesIn(document: string, project?: ProjectFacts, sources: readonly SourceFile[] = []): KnownNames {
+  const own = factsIn(document);
+  const gather = <Item>(trigger: RegExp, find: (file: FileFacts) => readonly Item[]) => [
+    ...find(own),
+    ...sources.flatMap(({ has, derived }) => (has(trigger) ? derived(find) : [])),
+  ];
   const topologies = [...topologySettingsIn('', document), ...(project ? topologySettingsOf(project) : [])];
   return {
-    modules: modules.map(({ name }) => name),
-    machines: modules.flatMap(({ name, behaviours }) => (behaviours.includes(':ra_machine') ? name : [])),
-    readers: files.flatMap(readersIn),
+    modules: own.modules.map(({ name }) => name),
+    machines: gather(/:ra_machine/, machinesIn),
+    readers: gather(/_env!?\(\s*:\w+,\s*[A-Z_]/, readersIn),
     topologies: topologies.flatMap(({ value }) => pairsOf(value)).map(({ key }) => labelOf(key)),
   };
 }
+
+const machinesIn = ({ modules }: FileFacts): readonly string[] =>
+  modules.flatMap(({ name, behaviours }) => (behaviours.includes(':ra_machine') ? name : []));
 
 function readersIn(file: FileFacts): KnownNames['readers'] {
   return file.exprs.filter(readsSetting).flatMap((call) => {

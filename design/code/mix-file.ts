@@ -1,43 +1,44 @@
 /** Reads a mix.exs, and makes the edits that generated code needs beside its dependencies. */
-import { definitionOf } from '../../core/analysis/values/data-flow';
-import { exprsAt, type FileFacts, functionsIn } from '../../core/elixir/facts';
-import { type Expr, isAtom, keywordValue, tupleItems } from '../../core/elixir/ir';
+
+import { definitionOf, dependenciesInFileOf } from '../../core/analysis/values/data-flow';
+import { type FileFacts, functionsIn } from '../../core/elixir/facts';
+import { type Expr, isAtom, keywordValue } from '../../core/elixir/ir';
 import { insertItems, isWrittenList } from '../../core/project/additions/items';
 import { bodyOf, listWithin, mixOptionOf } from '../../core/project/additions/mix-options';
 import { isProductionDependency } from '../../core/project/environment';
-import { readMix } from '../../core/project/mix';
+import { callbackModulesIn, type MixDependency, readMix } from '../../core/project/mix';
 import { testIgnoreFilter, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
-import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
-import { exprsOf, factsIn, nameCodeOf, valuesOf } from './syntax';
+import { applyEdits, indentationAt } from '../../core/text/positions';
+import type { Draft } from './draft';
+import { exprsOf, factsIn } from './syntax';
+import type { StepKind } from './types';
 
 export { dependencyCode as dependencyText } from '../../core/project/additions/mix-options';
-
-/** A package that a mix.exs lists. */
-interface MixDependency {
-  /** Absent for a Git or path dependency. `range` is absent unless it is written in the tuple. */
-  readonly requirement?: { readonly text: string; readonly range: Range | undefined };
-  readonly notInProduction: boolean;
-}
 
 export const mixFactsIn = (text: string): FileFacts => factsIn(text, 'mix.exs');
 
 /** The module that starts the application: `mod:`. */
-export function callbackModuleOf(text: string): string | undefined {
-  const file = mixFactsIn(text);
-  const [value] = valuesOf(file.exprs, 'mod');
-  return value && nameCodeOf(tupleItems(definitionOf(file, value))[0]);
+export const callbackModuleOf = (text: string): string | undefined => callbackModulesIn(mixFactsIn(text))[0];
+
+/** The package's entry in `deps`. Of several, the one for production. */
+export function mixDependencyIn(draft: Draft, name: string): MixDependency | undefined {
+  const file = draft.factsOf('mix.exs');
+  const listed = (file && readMix(file)?.dependencies.filter((one) => one.name === name)) ?? [];
+  return listed.find(({ only }) => isProductionDependency(only)) ?? listed[0];
 }
 
-export function mixDependencyIn(text: string | undefined, name: string): MixDependency | undefined {
-  const file = text === undefined ? undefined : mixFactsIn(text);
-  const listed = (file && readMix(file)?.dependencies.filter((one) => one.name === name)) ?? [];
-  const one = listed.find(({ only }) => isProductionDependency(only)) ?? listed[0];
-  if (!file || !one) return undefined;
-  const [, written] = exprsAt(file, one.range).flatMap((e) => tupleItems(e));
-  return {
-    ...(one.requirement && { requirement: { text: one.requirement, range: written?.kind === 'string' ? written.range : undefined } }),
-    notInProduction: !isProductionDependency(one.only),
-  };
+/** Makes an edit of mix.exs, or leaves the step `byHand` if `change` finds no place for it. */
+export function editMix(
+  draft: Draft,
+  change: (mix: string) => string | undefined,
+  what: string,
+  byHand: string,
+  kind: StepKind = 'code',
+): void {
+  const mix = draft.read('mix.exs');
+  const edited = mix && change(mix);
+  if (edited) draft.edit('mix.exs', edited, what);
+  else draft.note(kind, byHand);
 }
 
 /** Adds `mod:` to `application/0`. Returns undefined if that function does not return a list literal. */
@@ -50,7 +51,8 @@ export type ApplicationsKey = 'extra_applications' | 'included_applications';
 export function withApplication(text: string, key: ApplicationsKey, name: string): string | undefined {
   const file = mixFactsIn(text);
   // A computed list may hold it, and a release refuses an application that is both started and included.
-  if (mentionsAtom(text, name)) return text;
+  const places = [bodyOf(file, 'application'), mixOptionOf(file, 'project', 'releases')];
+  if (places.some((place) => place && dependenciesInFileOf(file, place).some((e) => isAtom(e, name)))) return text;
   const value = mixOptionOf(file, 'application', key);
   if (!value) return withApplicationKey(file, `${key}: [${key === 'extra_applications' ? ':logger, ' : ''}:${name}]`);
   return withItem(file, listWithin(file, value), `:${name}`, true);

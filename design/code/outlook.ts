@@ -23,15 +23,15 @@ export function outlookNotes(
   const { becomesCluster } = outlook;
   // The list already says how to name the nodes.
   const { place } = requirements.find(({ id, status }) => id === 'stable-name' && status === 'not-met') ?? {};
-  const isListed = ({ path, line, rule }: ChangeOutlook['origins'][number]) =>
+  const isListed = ({ path, line, rule }: ChangeOutlook['findings'][number]) =>
     path === place?.path && line === place.line && nodeNameRules.includes(rule);
-  const findings = outlook.origins.flatMap((origin, index) => (isListed(origin) ? [] : (outlook.findings[index] ?? [])));
+  const findings = outlook.findings.filter((finding) => !isListed(finding));
   const obstacles = outlook.obstacles.filter(({ rule }) => !(place && rule === mismatchRule));
   return [
     ...obstacles
       .filter(({ message, isNew }) => isNew && !requirements.some(({ reason }) => reason === message))
       .map(({ text }) => `After this change, ${doctor} reports ${text}`),
-    ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
+    ...findings.slice(0, maxFindings).map(({ text }) => `After this change, \`check\` reports ${text}`),
     ...(findings.length > maxFindings ? [`Run ${check} afterwards for the rest of the ${findings.length} new findings.`] : []),
     ...(becomesCluster ? [`This change makes the project a cluster, so more rules apply: run ${check}.`] : []),
   ];

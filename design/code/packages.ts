@@ -1,8 +1,9 @@
 /** The packages that a recipe needs, compared with those that the project has. */
 
 import { packageOf } from '../../core/libraries/functions';
-import { compareVersions, pinnedVersionOf } from '../../core/libraries/versions';
+import { allowsNewerThan, compareVersions, isKnownToBeAtLeast, pinnedVersionOf } from '../../core/libraries/versions';
 import { insertDependencies } from '../../core/project/additions/mix-options';
+import { isProductionDependency } from '../../core/project/environment';
 import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { Draft } from './draft';
@@ -84,36 +85,24 @@ function pinNotes(one: Dependency, locked: string | undefined, allowed: string |
 }
 
 function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: string | undefined): void {
-  const listed = mixDependencyIn(draft.read('mix.exs'), name);
-  if (listed?.notInProduction) draft.note('code', `mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
+  const listed = mixDependencyIn(draft, name);
+  if (!isProductionDependency(listed?.only))
+    draft.note('code', `mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
   const pinned = pinnedVersionOf(requirement);
   if (pinned) {
-    if (listed || (locked ?? pinned) !== pinned)
-      draft.note('packages', ...pinNotes({ name, requirement }, locked, listed?.requirement?.text));
+    if (listed || (locked ?? pinned) !== pinned) draft.note('packages', ...pinNotes({ name, requirement }, locked, listed?.requirement));
     return;
   }
   const lowest = lowestOf(requirement);
-  const allowed = listed?.requirement;
-  const isTooOld = locked ? compareVersions(locked, lowest) < 0 : allowed !== undefined && allowsOnlyOlderThan(allowed.text, lowest);
-  if (!isTooOld) return;
-  const facts = `The code is written for ${name} \`${requirement}\`, and the project has ${locked || `\`${allowed?.text}\``}.`;
-  if (!allowed?.range || manualUpgradePackages.includes(name))
+  const { requirement: allowed, requirementRange: range } = listed ?? {};
+  const declared = { locked: locked || undefined, requirement: allowed };
+  if (isKnownToBeAtLeast(declared, lowest) || (!locked && allowsNewerThan(allowed ?? '', lowest))) return;
+  const facts = `The code is written for ${name} \`${requirement}\`, and the project has ${locked || `\`${allowed}\``}.`;
+  if (!range || manualUpgradePackages.includes(name))
     return void draft.note('code', `${facts} Upgrade it, or check the code against that version.`);
-  draft.apply('mix.exs', { range: allowed.range, newText: JSON.stringify(requirement) }, `Upgrades ${name}.`);
+  draft.apply('mix.exs', { range, newText: JSON.stringify(requirement) }, `Upgrades ${name}.`);
   draft.note(
     'packages',
     `${facts} With the new requirement in mix.exs, run \`mix deps.update ${name}\`, and check its changelog for your existing calls.`,
-  );
-}
-
-/** Whether every version that `requirement` allows is older than `version`. */
-function allowsOnlyOlderThan(requirement: string, version: string): boolean {
-  return requirement.split(/\bor\b/).every((alternative) =>
-    [...alternative.matchAll(/(?:(~>|[<>=!]=|[<>]) *)?(\d+(?:\.\d+)*)(?:[-+]\S*)?/g)].some(([, operator = '==', bound = '']) => {
-      if (operator === '<') return compareVersions(bound, version) <= 0;
-      if (operator === '==' || operator === '<=') return compareVersions(bound, version) < 0;
-      const fixed = bound.split('.').slice(0, -1);
-      return operator === '~>' && compareVersions(fixed.join('.'), version.split('.').slice(0, fixed.length).join('.')) < 0;
-    }),
   );
 }

@@ -3,7 +3,6 @@
 import { definitionOf } from '../../core/analysis/values/data-flow';
 import { descendants, isEmptyList, keywordValue, stringValue } from '../../core/elixir/ir';
 import { readLockedVersions } from '../../core/libraries/versions';
-import { mixOptionOf } from '../../core/project/additions/mix-options';
 import { readMix } from '../../core/project/mix';
 import type { Database } from '../decide/project';
 import { clusterAnswersOf } from './cluster-answers';
@@ -14,8 +13,8 @@ import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
 import { mixFactsIn } from './mix-file';
 import { underscored } from './names';
-import { mayImportOban, obanFiles } from './oban/instance';
-import { localConfigName, runtimeConfigPathIn } from './release-config';
+import { mayImportOban, setsUpOban } from './oban/instance';
+import { localConfigName, readRuntimeConfig } from './release-config';
 import { probePathOf } from './startup-probe/probe';
 import { hasChild, pubsubIn } from './supervision';
 import { factsIn, nameCodeOf, valuesOf } from './syntax';
@@ -30,7 +29,8 @@ const databases: readonly (readonly [Database, driver: string, adapter: string])
 
 /** Reads a Mix project, tolerating missing files. Migrations are recorded with empty text, unless they mention Oban or FunWithFlags. */
 export async function projectFacts(reading: MixProjectReader): Promise<ProjectFacts> {
-  const { read, peek = read, list, now } = reading;
+  const { read, list, now, application } = reading;
+  const releases = application && reading.setup;
   const files = new Map<string, string>();
   const keep = async (path: string) => {
     const text = await read(path);
@@ -38,13 +38,11 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     return text;
   };
   const mix = mixFactsIn((await keep('mix.exs')) ?? '');
-  const { app, appsPath, configPath } = readMix(mix) ?? {};
-  const lockfile = mixOptionOf(mix, 'project', 'lockfile');
+  const { app, appsPath, configPath, lockfile = 'mix.lock', dependencies: listedPackages = [] } = readMix(mix) ?? {};
   const module = mix.modules.flatMap(({ name }) => /^(.+)\.(?:MixProject|Mixfile)$/.exec(name)?.[1] ?? [])[0];
-  const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
-  const { application } = releases ?? {};
-  const { dependencies = [], supervisors = [] } = application ?? {};
-  const lock = readLockedVersions((await read(stringValue(lockfile && definitionOf(mix, lockfile)) ?? 'mix.lock')) ?? '');
+  const { supervisors = [], sources, hasPubSubAdapter, umbrellaDependencies } = application ?? {};
+  const dependencies = application ? [...new Set(listedPackages.map(({ name }) => name))] : [];
+  const lock = readLockedVersions((await read(lockfile)) ?? '');
   const configFolder = configPath?.replace(/\/[^/]*$/, '') ?? 'config';
   for (const name of [...configFiles, localConfigName]) await keep(`${configFolder}/${name}`);
   const root = /^(?:\.\.\/)*/.exec(configFolder)?.[0] ?? '';
@@ -69,13 +67,13 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const priv = settings.flatMap(({ key, value }) => (key === repo && stringValue(keywordValue(value, 'priv'))) || [])[0];
   const migrationsFolder = `${priv ?? `priv/${underscored(repo?.split('.').at(-1) ?? 'Repo')}`}/migrations`;
   for (const name of await list(migrationsFolder)) {
-    const text = (name.endsWith('.exs') && (await peek(`${migrationsFolder}/${name}`))) || '';
-    files.set(`${migrationsFolder}/${name}`, mentionsLibrary(text) ? text : '');
+    const path = `${migrationsFolder}/${name}`;
+    const text = sources?.get(path)?.text ?? (await read(path)) ?? '';
+    files.set(path, mentionsLibrary(text) ? text : '');
   }
 
   for (const path of supervisors) await keep(path);
-  const setup = [...files].flatMap(([path, text]) => (path.startsWith(`${migrationsFolder}/`) ? [] : factsIn(text, path)));
-  if (app !== undefined) for (const [path, text] of await obanFiles(app, setup, { read, list })) files.set(path, text);
+  for (const [path, source] of app === undefined ? [] : (sources ?? [])) if (setsUpOban(source)) await keep(path);
   if (app !== undefined) await keep(probePathOf(app));
   const pubsub =
     supervisors.flatMap((path) => pubsubIn(factsIn(files.get(path) ?? '', path)) ?? [])[0] ??
@@ -93,13 +91,14 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     ...(appsPath !== undefined && { appsPath }),
     ...(files.has('mix.exs') && !application && { isUnread: true }),
     dependencies,
-    ...(application?.umbrellaDependencies && { umbrellaDependencies: application.umbrellaDependencies }),
+    ...(umbrellaDependencies && { umbrellaDependencies }),
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
     ...(runtimeConfigPath !== undefined && { runtimeConfigPath }),
     migrationsFolder,
     supervisors,
-    ...(files.has('mix.exs') && { defined: await readDefinedNames(reading, migrationsFolder) }),
+    ...(application && { defined: await readDefinedNames(application, migrationsFolder, read) }),
+    ...(hasPubSubAdapter && { hasPubSubAdapter }),
     now,
     files,
   };
@@ -107,20 +106,6 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     ...facts,
     ...clusterAnswersOf(facts),
     ...(discoveryOf(facts) && { hasDiscovery: true }),
-    ...((await mayImportOban(facts, peek)) && { mayImportOban: true }),
+    ...((await mayImportOban(facts, read)) && { mayImportOban: true }),
   };
-}
-
-/** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */
-async function readRuntimeConfig(
-  root: string,
-  app: string,
-  read: MixProjectReader['read'],
-  keep: MixProjectReader['read'],
-): Promise<ProjectFacts['runtimeConfigPath']> {
-  for (const folder of new Set(['', root])) {
-    const path = runtimeConfigPathIn((await read(`${folder}mix.exs`)) ?? '', app);
-    if (path !== undefined) return path && (await keep(folder + path)) !== undefined && folder + path;
-  }
-  return undefined;
 }

@@ -16,6 +16,8 @@ export type RecipeFile = readonly [path: string, template: string, what: string]
  * `MyApp.PubSub`.
  */
 export interface Recipe {
+  /** The flags that its drill needs. */
+  readonly drillFlags?: readonly string[];
   /** The recipe's files. The first is the one shown to the user. */
   readonly pieces: readonly RecipeFile[];
   /** Child specs to add to the supervision tree, in this order, after the repo and `Phoenix.PubSub`. */
@@ -86,6 +88,15 @@ export function supervisedRecipe(template: string, what: string, ...needs: reado
 
 export function withFiles(recipe: Recipe, ...files: readonly RecipeFile[]): Recipe {
   return { ...recipe, pieces: [...recipe.pieces, ...files] };
+}
+
+/** Adds a template for the runtime configuration. */
+export function withSettings(recipe: Recipe, template: string, what: string): Recipe {
+  return withFiles(recipe, ['config/runtime.exs', template, what]);
+}
+
+export function withEachTemplate(recipe: Recipe, change: (template: string) => string): Recipe {
+  return { ...recipe, pieces: recipe.pieces.map(([path, template, what]) => [path, change(template), what]) };
 }
 
 export function postgresRecipe(template: string, migration: string, what: string, ...more: readonly string[]): Recipe {

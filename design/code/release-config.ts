@@ -1,34 +1,35 @@
 /** Which file a release loads its settings from, and how development and tests get them if Mix does not load that file. */
-import { definitionOf, dependenciesInFileOf } from '../../core/analysis/values/data-flow';
-import { pairsOf, stringValue } from '../../core/elixir/ir';
-import { listWithin, mixOptionOf } from '../../core/project/additions/mix-options';
+import { isAtom } from '../../core/elixir/ir';
+import { readMix } from '../../core/project/mix';
 import { backtickedName } from '../../core/text/markdown';
+import { lineAt, lineStarts } from '../../core/text/positions';
 import type { Draft } from './draft';
 import { mentionsAtom, mixFactsIn } from './mix-file';
 import { withoutGuards } from './release-guard';
-import { nameCodeOf, valuesOf } from './syntax';
-import type { GeneratedCode, ProjectFacts } from './types';
+import { factsIn, importsOf } from './syntax';
+import type { GeneratedCode, MixProjectReader, ProjectFacts } from './types';
 
 export const localConfigName = 'dev_and_test.exs';
 
 /**
- * The `runtime_config_path` of the releases that have the application, relative to their mix.exs. Undefined if none sets it, and `false` if
- * they differ, compute it or turn it off.
+ * Keeps the file that `runtime_config_path` names for the application's releases, in its mix.exs or else in its umbrella's, and returns its
+ * path. Undefined if none sets it, and `false` if they differ, compute it or turn it off.
  */
-export function runtimeConfigPathIn(mix: string, app: string): string | false | undefined {
-  if (!mentionsAtom(mix, 'runtime_config_path')) return undefined;
-  const file = mixFactsIn(mix);
-  const releases = pairsOf(listWithin(file, mixOptionOf(file, 'project', 'releases'))).map(({ value }) =>
-    dependenciesInFileOf(file, value),
-  );
-  const own = releases.filter((release) =>
-    valuesOf(release, app).some((e) => /^:(?:permanent|transient|temporary)$/.test(nameCodeOf(e) ?? '')),
-  );
-  const paths = (own.length > 0 ? own : releases).map((release) => {
-    const [path] = valuesOf(release, 'runtime_config_path');
-    return /^(?:\.\/)?(\w.*)/.exec(stringValue(path && definitionOf(file, path)) ?? '')?.[1];
-  });
-  return (new Set(paths).size === 1 && paths[0]) || false;
+export async function readRuntimeConfig(
+  root: string,
+  app: string,
+  read: MixProjectReader['read'],
+  keep: typeof read,
+): Promise<ProjectFacts['runtimeConfigPath']> {
+  for (const folder of new Set(['', root])) {
+    const mix = (await read(`${folder}mix.exs`)) ?? '';
+    if (!mentionsAtom(mix, 'runtime_config_path')) continue;
+    const releases = readMix(mixFactsIn(mix))?.releaseOptions ?? [];
+    const own = releases.filter(({ applications }) => applications?.includes(app));
+    const paths = (own.length > 0 ? own : releases).map(({ runtimeConfigPath = '' }) => /^(?:\.\/)?(\w.*)/.exec(runtimeConfigPath)?.[1]);
+    return new Set(paths).size === 1 && paths[0] !== undefined && (await keep(folder + paths[0])) !== undefined && folder + paths[0];
+  }
+  return undefined;
 }
 
 /** The file for runtime settings. Mix ignores releases.exs as soon as runtime.exs exists. */
@@ -45,9 +46,10 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   const runtime = runtimeConfigOf(project);
   if (!draft.files.some(({ path }) => path === runtime)) return;
   if (runtimeConfigPath === false) {
-    const line = (project.files.get('mix.exs') ?? '').split('\n').findIndex((text) => text.includes('runtime_config_path'));
+    const { text, exprs } = mixFactsIn(project.files.get('mix.exs') ?? '');
+    const line = lineAt(lineStarts(text), exprs.find((e) => isAtom(e, 'runtime_config_path'))?.range.start ?? 0);
     const message = `With \`runtime_config_path\`, a release may not load ${backtickedName(runtime)}. Copy the new settings to the file that it loads.`;
-    draft.withhold(runtime, { path: 'mix.exs', line: Math.max(line, 0), message });
+    draft.withhold(runtime, { path: 'mix.exs', line, message });
   }
   if (runtime === `${configFolder}/runtime.exs`) return;
 
@@ -62,5 +64,6 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   draft.edit(local, `${[before.trimEnd(), ...blocks].join('\n\n')}\n`, 'Repeats the settings for development and tests.');
   const text = draft.read(main) ?? 'import Config\n';
   const load = `if Mix.env() in [:dev, :test], do: import_config("${localConfigName}")`;
-  if (!text.includes(localConfigName)) draft.edit(main, `${text.trimEnd()}\n\n${load}\n`, `Loads ${localConfigName}.`);
+  if (!importsOf(factsIn(text, main)).some((name) => name.endsWith(localConfigName)))
+    draft.edit(main, `${text.trimEnd()}\n\n${load}\n`, `Loads ${localConfigName}.`);
 }

@@ -18,10 +18,11 @@ export interface OfferedSnippet {
   readonly reason?: string;
 }
 
-/** Moves the topology for development before the others, if any of `projects` has discovery. Several projects are an umbrella. */
-export function withDevelopmentFirst(snippets: readonly Snippet[], projects: readonly ProjectFacts[]): readonly OfferedSnippet[] {
+/** Moves the topology for development before the others, if the project or one of its applications has discovery. */
+export function withDevelopmentFirst(snippets: readonly Snippet[], root: ProjectFacts | undefined): readonly OfferedSnippet[] {
   const development = snippets.find(({ prefix }) => prefix === developmentPrefix);
-  if (!development || !projects.some(({ hasDiscovery }) => hasDiscovery)) return snippets.map((snippet) => ({ snippet }));
+  const hasDiscovery = root?.hasDiscovery || root?.applications?.some(({ project }) => project.hasDiscovery);
+  if (!development || !hasDiscovery) return snippets.map((snippet) => ({ snippet }));
   const offered: OfferedSnippet[] = snippets.filter((one) => one !== development).map((snippet) => ({ snippet }));
   const reason = 'This project has discovery already. Most other topologies also change production.';
   offered.splice(snippets.findIndex(isTopology), 0, { snippet: development, reason });

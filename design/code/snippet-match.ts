@@ -111,14 +111,11 @@ function valuesIn(text: string, { literals }: Line): readonly string[] | undefin
 
 /** The lines of a document that no snippet has claimed yet. */
 class UnclaimedLines {
-  private readonly byText = new Map<string, number[]>();
+  private readonly byText: Map<string, number[]>;
   private readonly texts: readonly string[];
 
   constructor(lines: readonly string[]) {
-    for (const [index, text] of lines.map(normalized).entries()) {
-      if (!this.byText.has(text)) this.byText.set(text, []);
-      this.byText.get(text)?.push(index);
-    }
+    this.byText = Map.groupBy(lines.keys(), (index) => normalized(lines[index] ?? ''));
     this.texts = [...this.byText.keys()];
   }
 

@@ -7,14 +7,14 @@ import { lineEnding } from '../../core/text/positions';
 import type { OptionId } from '../decide/ids';
 import { options } from '../decide/options';
 import { withProposals } from './changes';
-import { Configuration, settingsIn } from './config-file';
+import { Configuration, importsConfig, settingsIn } from './config-file';
 import { collisionOf } from './defined';
-import { discoveryOf, diskVariablesIn, hasDevelopmentTopology, productionCodeOf } from './deployment/existing';
+import { discoveryOf, disksAmong, hasDevelopmentTopology, variablesOf } from './deployment/existing';
 import { notesForWorkloads } from './deployment/write';
 import { Draft } from './draft';
 import { install } from './install';
 import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
-import type { Recipe, RecipeFile } from './recipe';
+import { type Recipe, type RecipeFile, withEachTemplate } from './recipe';
 import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guardModuleOf } from './release-guard';
 import { isOfferedIn, readsBuildEnvironment } from './snippet-completion';
@@ -24,7 +24,7 @@ import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
 import { isConfiguration, type Snippet } from './snippets';
 import { hasChild } from './supervision';
 import { exprsOf, factsIn } from './syntax';
-import type { CodeFile, PlanConflict, ProjectFacts } from './types';
+import type { Application, CodeFile, PlanConflict, ProjectFacts } from './types';
 
 export interface SnippetDocument {
   /** Relative to the project; undefined for an untitled file. */
@@ -32,11 +32,13 @@ export interface SnippetDocument {
   readonly text: string;
 }
 
-export interface SnippetNeeds {
+export interface SnippetOffer {
+  /** That of the application, to which the paths of the files are relative. */
+  readonly folder: string;
   /** The snippets that lack something. If no file changes, those that leave a step to the user. */
   readonly matches: readonly SnippetMatch[];
-  /** The whole new text of each file. Empty if nothing is missing. */
-  readonly files: readonly CodeFile[];
+  /** The whole new text of each file, and the text that an edit is based on. Empty if nothing is missing. */
+  readonly files: readonly (CodeFile & { readonly before?: string | undefined })[];
   /** The steps that are left to the user. What could break the next deploy comes first. */
   readonly notes: readonly string[];
   /** The lines to check where the place of an edit in `files` is only likely. */
@@ -44,15 +46,6 @@ export interface SnippetNeeds {
   /** Set if a snippet is made for connected nodes. */
   readonly needsMesh?: true;
 }
-
-export interface Application {
-  /** Relative to the document's project: `apps/shop` in an umbrella, and otherwise `.`. */
-  readonly folder: string;
-  readonly project: ProjectFacts;
-}
-
-/** The paths of its files are relative to `folder`. */
-export type SnippetOffer = SnippetNeeds & Pick<Application, 'folder'>;
 
 /** Stands for the snippet among the files of a recipe, so that the repo and the PubSub that it uses are set up. */
 const snippetPath = 'snippet';
@@ -63,7 +56,7 @@ export function snippetsInDocument(snippets: readonly Snippet[], { path, text }:
 }
 
 /**
- * Returns the offers to choose from; none if nothing is left to do. An umbrella's settings get one for each of its `applications`, unless
+ * Returns the offers to choose from; none if nothing is left to do. An umbrella's settings get one for each of its applications, unless
  * one of them has set the snippets up. `matches` are the document's, and `snippets` has at least those for configuration. The document's
  * text takes precedence over the project's copy.
  */
@@ -72,19 +65,14 @@ export function snippetOffers(
   snippets: readonly Snippet[],
   document: SnippetDocument,
   root: ProjectFacts,
-  applications: readonly Application[],
 ): readonly SnippetOffer[] {
   const hasWork = ({ matches }: SnippetOffer) => matches.length > 0;
   const found = matches.map((match) => withOwnModule(match, document.text));
-  if (applications.length === 0) return [{ ...needsOf(found, snippets, document, root, [root]), folder: '.' }].filter(hasWork);
+  const applications = root.applications?.length ? root.applications : [{ folder: '.', project: root }];
   const projects = applications.map(({ project }) => project);
-  const pathFrom = (folder: string) => document.path && pathSeenFrom(folder, document.path);
-  const offerOf = (matches: readonly SnippetMatch[], { folder, project }: Application): SnippetOffer => ({
-    ...needsOf(matches, snippets, { ...document, path: pathFrom(folder) }, project, projects),
-    folder,
-  });
+  const offerOf = (some: readonly SnippetMatch[], application: Application) => needsOf(some, snippets, document, application, projects);
   if (applications.length === 1) return applications.map((one) => offerOf(found, one)).filter(hasWork);
-  const isSetUp = ({ files, folder }: SnippetOffer) => files.every(({ path }) => path === pathFrom(folder));
+  const isSetUp = ({ files, folder }: SnippetOffer) => files.every(({ path }) => path === pathSeenFrom(folder, document.path ?? ''));
   const settled = found.map((match) => applications.map((one) => offerOf([match], one)).find(isSetUp));
   const open = found.filter((_match, index) => !settled[index]);
   const withSteps = settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : []));
@@ -100,10 +88,11 @@ export const pathSeenFrom = (folder: string, path: string): string =>
 function needsOf(
   found: readonly SnippetMatch[],
   snippets: readonly Snippet[],
-  document: SnippetDocument,
-  project: ProjectFacts,
+  { path, text }: SnippetDocument,
+  { folder, project }: Application,
   applications: readonly ProjectFacts[],
-): SnippetNeeds {
+): SnippetOffer {
+  const document = { text, path: path && pathSeenFrom(folder, path) };
   const before = new Map(project.files);
   if (document.path !== undefined) before.set(document.path, document.text);
   let current: ProjectFacts = { ...project, files: before };
@@ -133,7 +122,6 @@ function needsOf(
     add(match, installed.files);
     conflicts.push(...(installed.conflicts ?? []));
     if (addsTopology) warnings.push(...bootWarnings(installed.configuration.map(({ text }) => text).join('\n')));
-    for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     const firstRun = matches.has(match) ? [...guardNotes(match, current), ...firstRunNotes(match, current)] : [];
     const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(match.snippet, applications) : [];
@@ -147,12 +135,13 @@ function needsOf(
   const offered =
     matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length || warningsFor(match, document, current).length);
   const notes = [...warnings, ...offered.flatMap((match) => steps.get(match) ?? [])];
-  const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
-  notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
+  const known = variablesOf({ ...project, files: before });
+  notes.push(...notesForWorkloads(disksAmong(variablesOf(current)).filter((disk) => !known.includes(disk))));
   const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
   return {
+    folder,
     matches: offered,
-    files: [...files.values()],
+    files: [...files.values()].map((file) => ({ ...file, before: before.get(file.path) })),
     notes: [...new Set(notes)],
     ...(conflicts.length > 0 && { conflicts: distinctBy(conflicts, ({ message }) => message) }),
     ...(needsMesh && { needsMesh }),
@@ -200,7 +189,7 @@ function firstRunNotes({ snippet, names }: SnippetMatch, project: ProjectFacts):
 
 function importConfig(path: string, { files }: ProjectFacts): readonly CodeFile[] {
   const text = files.get(path) ?? '';
-  if (factsIn(text, path).declarations.some(({ subject }) => subject === 'Config' || subject === 'Mix.Config')) return [];
+  if (importsConfig(factsIn(text, path))) return [];
   return [{ path, text: `import Config${lineEnding(text).repeat(2)}${text.replace(/^\s*\n/, '')}`, what: 'Imports `Config`.' }];
 }
 
@@ -239,8 +228,7 @@ const isRuntime = ([path]: RecipeFile): boolean => path === 'config/runtime.exs'
 
 function withApplication(recipe: Recipe, app: string): Recipe {
   const renamed = (text: string) => text.replaceAll(':my_app,', () => `:${app},`);
-  const pieces = recipe.pieces.map(([path, template, what]): RecipeFile => [path, renamed(template), what]);
-  return { ...recipe, pieces, children: (recipe.children ?? []).map(renamed) };
+  return { ...withEachTemplate(recipe, renamed), children: (recipe.children ?? []).map(renamed) };
 }
 
 /** Returns a function that fills a template with the names in the snippet's tab stops, and otherwise with the project's. */

@@ -5,7 +5,7 @@ import { belongsIn, usualPrefixes } from './snippet-completion';
 import { sampleOf } from './snippet-match';
 import { pathSeenFrom, type SnippetOffer, snippetsInDocument } from './snippet-needs';
 import { bodyFor, fileNameOf, isConfiguration, isTopology, type KnownNames, type Snippet } from './snippets';
-import type { MixProjectReader, ProjectFacts } from './types';
+import type { CodeFile, MixProjectReader, ProjectFacts } from './types';
 
 /** The usual ones, the other topologies, and the other snippets for `:ra`. */
 export function starterSnippets(snippets: readonly Snippet[]): readonly Snippet[] {
@@ -17,10 +17,7 @@ export function starterSnippets(snippets: readonly Snippet[]): readonly Snippet[
 export const needsModule = (snippet: Snippet): boolean => !isConfiguration(snippet) && !snippet.body[0]?.startsWith('defmodule');
 
 /** A file of the project, and its whole text with the snippet. */
-export interface StarterFile {
-  readonly path: string;
-  readonly text: string;
-}
+type StarterFile = Pick<CodeFile, 'path' | 'text'>;
 
 /** Settings go at the end of the runtime configuration, and a module gets a file of its own. Returns a line if the snippet is there already. */
 export async function placeOfStarter(

@@ -126,38 +126,15 @@ function withTopologyName(body: string, name: string): string {
   return stop === undefined ? body : body.replace(topology, `\${99:${name}}`).replace(`\${${stop}}`, `\${${stop}${sample}}`);
 }
 
-/** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `known`. */
-export function refersToModule({ body }: Snippet): boolean {
-  return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
-}
-
-/** Completion waits for these files, so it cannot read all of a large project. */
-const maxSources = 50;
-
-/** Chooses the files to search for a module that a snippet refers to: those named like one, the application's children, then the rest. */
-export function likelySources(paths: readonly string[], project: ProjectFacts | undefined): readonly string[] {
-  const children = new Set(project?.supervisors?.flatMap((path) => project.files.get(path)?.match(/[A-Z][\w.]*/g) ?? []));
-  const shallowFirst = [...paths].sort().sort((a, b) => a.split('/').length - b.split('/').length);
-  const named = shallowFirst.filter((path) => /[/_](?:ra|raft|machine)[/_.]/.test(path));
-  const started = shallowFirst.filter((path) => children.has(moduleInPath(path)));
-  return [...new Set([...named, ...started, ...shallowFirst])].slice(0, maxSources);
-}
-
-/** The placeholder module that a snippet uses as its state machine, or that it configures, with the first key. */
-function referenceIn(body: string): { readonly sample: string; readonly key?: string | undefined } | undefined {
-  if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine' };
-  const [, sample, key] = /^ *config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
-  return sample === undefined ? undefined : { sample, key };
-}
-
+/** Finds the project's module for the placeholder that a snippet uses as its state machine, or that it configures. */
 function existingModule(
   body: string,
   { machines, readers }: KnownNames,
 ): { sample: string; name: string; app: string | undefined } | undefined {
-  const { sample, key } = referenceIn(body) ?? {};
-  const reader = readers.find(({ keys }) => key !== undefined && keys.includes(key));
-  const name = key === undefined ? machines[0] : reader?.module;
-  return sample && name ? { sample, name, app: reader?.app } : undefined;
+  if (body.includes(':MyApp.Machine}')) return machines[0] ? { sample: 'MyApp.Machine', name: machines[0], app: undefined } : undefined;
+  const [, sample, key = ''] = /^ *config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
+  const reader = readers.find(({ keys }) => keys.includes(key));
+  return sample && reader ? { sample, name: reader.module, app: reader.app } : undefined;
 }
 
 /** Adds `as: Repo` to the `alias` line that holds or mirrors the repo's tab stop, because snippets refer to the repo as `Repo`. */

@@ -1,8 +1,8 @@
 /** Reads which children a project's supervision tree starts, and chooses the place of new ones. */
-import { definitionOf, dependenciesInFileOf, resultsOfFunction } from '../../core/analysis/values/data-flow';
-import { type FileFacts, firstFound, functionsIn, parentOf } from '../../core/elixir/facts';
+import { definitionOf, dependenciesInFileOf } from '../../core/analysis/values/data-flow';
+import { type FileFacts, firstFound, parentOf } from '../../core/elixir/facts';
 import { calledModuleOf, children as childrenOf, descendants, type Expr, type List } from '../../core/elixir/ir';
-import { appendChildren, type ChildList, childListIn, partsOf } from '../../core/project/additions/child-list';
+import { appendChildren, type ChildList, partsOf } from '../../core/project/additions/child-list';
 import { insertItems, isWrittenList } from '../../core/project/additions/items';
 import { contains, type TextEdit } from '../../core/text/positions';
 import { exprsOf, nameCodeOf, valuesOf } from './syntax';
@@ -37,22 +37,6 @@ export function pubsubIn(file: FileFacts): string | undefined {
     const [name] = spec && spec.kind !== 'list' ? valuesOf(dependenciesInFileOf(file, spec), 'name') : [];
     return name && nameCodeOf(definitionOf(file, name));
   });
-}
-
-/** The application's children: in its own file, or in that of the supervisor whose `start_link` it returns. */
-export function childListOf([application, ...supervisors]: readonly FileFacts[]): ChildList | undefined {
-  if (!application) return undefined;
-  const own = childListIn(application);
-  if (own) return own;
-  const start = functionsIn(application).find(({ name, arity }) => name === 'start' && arity === 2);
-  const results = resultsOfFunction(start).flatMap((result) => dependenciesInFileOf(application, result));
-  const started = results.flatMap((e) =>
-    e.kind === 'call' && e.name === 'start_link' ? [e.module, ...modulesIn(e.args.slice(0, 1))] : [],
-  );
-  const named = supervisors.filter(({ modules }) => modules.some(({ name }) => started.includes(name)));
-  const [list, other] = (named.length > 0 ? named : supervisors).flatMap((file) => childListIn(file) ?? []);
-  const message = 'Check that the application starts this supervisor on every node.';
-  return list && (other || named.length === 0) ? { ...list, doubt: { message, range: list.value.range } } : list;
 }
 
 /** Adds children after those in `after` if the list has any, otherwise before the web server or at the end. */

@@ -1,6 +1,7 @@
 /** Input and output types of code generation. */
 
 import type { ElixirPin, ReleaseSetup } from '../../core/libraries/release-setup';
+import type { ApplicationOutline } from '../../core/project/application';
 import type { Database } from '../decide/project';
 import type { Platform } from '../decide/questions';
 import type { DeploymentNeeds, RequirementResult } from './requirements/types';
@@ -16,6 +17,8 @@ export interface GeneratedCode {
   readonly children?: readonly string[];
   /** Set if the edits start the children after those that they use, and before the endpoint. */
   readonly isSupervised?: true;
+  /** The flags that the drill among `files` needs. */
+  readonly drillFlags?: readonly string[] | undefined;
   /** Explains why there are no files. */
   readonly none?: string | undefined;
   /** Set if `files` is empty because the load is beyond the code's limit. */
@@ -28,8 +31,8 @@ export interface GeneratedCode {
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
   /** Manual steps, and edits that could not be made: sentences with code in backticks. */
   readonly notes: readonly Step[];
-  /** Lines for Elixir code that is never edited, such as the user's own topology. */
-  readonly manual?: readonly ManualEdit[];
+  /** Lines for Elixir code that is never edited, such as the user's own topology. `text` has only the new lines, and `what` says what to do with them. */
+  readonly manual?: readonly CodeFile[];
   /** Edits whose place is only likely: the whole text of each file, with its other edits. They apply only if the user accepts `conflicts`. */
   readonly proposals?: readonly CodeFile[];
   readonly conflicts?: readonly PlanConflict[];
@@ -93,14 +96,6 @@ export interface PlanConflict {
   readonly message: string;
 }
 
-export interface ManualEdit {
-  readonly path: string;
-  /** Only the new lines. */
-  readonly text: string;
-  /** What to do with them. */
-  readonly what: string;
-}
-
 export interface DeploymentFacts extends ReleaseSetup {
   /** The folder in which the release is built: empty, or `../../` in an umbrella. */
   readonly root: string;
@@ -118,7 +113,7 @@ export interface DefinedNames {
 }
 
 /** Facts about the project that code generation adapts to. Any may be missing or empty. Serializable as JSON, except for `files`. */
-export interface ProjectFacts {
+export interface ProjectFacts extends Partial<Omit<ApplicationOutline, 'sources' | 'modulesOf'>> {
   /** The OTP application: `my_app`. */
   readonly app?: string;
   /** The namespace of its modules: `MyApp`. */
@@ -153,10 +148,10 @@ export interface ProjectFacts {
   readonly deployment?: DeploymentFacts;
   /** `apps_path`, set only at an umbrella root, which has no code of its own. */
   readonly appsPath?: string;
+  /** The applications below `appsPath`. Only the editor reads them. */
+  readonly applications?: readonly Application[];
   /** Names of the packages that mix.exs lists. */
   readonly dependencies: readonly string[];
-  /** Those that the mix.exs files of its umbrella list, if it has one and core has read it. */
-  readonly umbrellaDependencies?: readonly string[];
   /** The version of every package in mix.lock, including transitive ones. An empty string for a Git dependency without a version. */
   readonly locked?: Readonly<Record<string, string>>;
   /** The folder of `config_path` in mix.exs, which an umbrella's applications set. Defaults to `config`. */
@@ -164,8 +159,6 @@ export interface ProjectFacts {
   /** The release's `runtime_config_path`, if mix.exs sets one. `false` if that does not tell which file the release loads. */
   readonly runtimeConfigPath?: string | false;
   readonly migrationsFolder?: string;
-  /** Paths of the application module and, after it, of the supervisors that it starts. */
-  readonly supervisors?: readonly string[];
   /** The modules and tables that the project already defines. */
   readonly defined?: DefinedNames;
   /** When the project was read, in milliseconds since 1970: new migrations are dated by it. */
@@ -174,16 +167,22 @@ export interface ProjectFacts {
   readonly files: ReadonlyMap<string, string>;
 }
 
+export interface Application {
+  /** Relative to the document's project: `apps/shop` in an umbrella, and otherwise `.`. */
+  readonly folder: string;
+  readonly project: ProjectFacts;
+}
+
 /** File access to a project, with paths relative to its root. */
 export interface MixProjectReader {
   /** The text of a file; undefined where there is none. */
   read(path: string): Promise<string | undefined>;
-  /** A cheaper `read`, if the host has one, for the many files that are only searched. */
-  peek?(path: string): Promise<string | undefined>;
   /** The names of the files and folders in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;
-  /** Core's reading of the project. Without it, nothing is known of dependencies, children, workloads, discovery or the number of nodes. */
-  setup?(): Promise<ReleaseSetup | undefined>;
+  /** Core's reading of the application. Without it, nothing is known of dependencies, children or modules. */
+  readonly application?: ApplicationOutline | undefined;
+  /** Core's reading of the workloads, the discovery and the number of nodes. */
+  readonly setup?: ReleaseSetup | undefined;
   readonly now: number;
 }
 

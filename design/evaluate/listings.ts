@@ -1,6 +1,6 @@
 /** Extracts listings from generated code for the evaluation: setup, test commands and public calls. */
 
-import { maskNestedCode, splitAtCommas } from '../code/line-breaks';
+import { withMaskedGroups } from '../../core/elixir/tokens';
 import { dependencyText } from '../code/mix-file';
 import type { GeneratedCode } from '../code/types';
 import type { Listing } from './types';
@@ -19,9 +19,9 @@ export function configurationOf(
 }
 
 /** Returns the command, in backticks, that runs each generated drill. */
-export function generatedTests({ files }: GeneratedCode): readonly { readonly command: string; readonly what: string }[] {
+export function generatedTests({ files, drillFlags = [] }: GeneratedCode): readonly { readonly command: string; readonly what: string }[] {
   const drills = files.filter(({ path }) => path.endsWith('.drill.exs'));
-  return drills.map(({ path, what }) => ({ command: `\`netsplit drill ${path}${/ --allow-host [^`]+/.exec(what) ?? ''}\``, what }));
+  return drills.map(({ path, what }) => ({ command: `\`netsplit drill ${[path, ...drillFlags].join(' ')}\``, what }));
 }
 
 /** Functions that a supervisor calls, and not the application. */
@@ -68,8 +68,10 @@ function docSummaryComment(attributes: string): string {
 
 /** The parameters that a caller must give, from the text that follows a function's name. */
 function parametersOf(head: string): string {
-  const [, { length } = ''] = /^\((_*)\)/.exec(maskNestedCode(head.split('\n\n', 1)[0] ?? '')) ?? [];
-  return splitAtCommas(head.slice(1, 1 + length))
+  const [, { length } = ''] = /^\((_*)\)/.exec(withMaskedGroups(head.split('\n\n', 1)[0] ?? '')) ?? [];
+  const parameters = head.slice(1, 1 + length);
+  return [...withMaskedGroups(parameters).matchAll(/(?:<<[^<>]*>>|[^,])+/g)]
+    .map(({ index, 0: found }) => parameters.slice(index, index + found.length))
     .filter((parameter) => !parameter.includes('\\\\'))
     .map((parameter) => (parameter.split(' = ').at(-1) ?? '').trim().replace(/^_/, ''))
     .join(', ');

@@ -5,6 +5,7 @@
 
 import { tryOrUndefined } from '../../core/text/attempt';
 import { checksum } from '../../core/text/checksum';
+import { unescapeMarkdown } from '../../core/text/markdown';
 import { applyEdits, lineEnding, type TextEdit } from '../../core/text/positions';
 
 /** A section to write: a stable id, a heading and a Markdown body. */
@@ -173,9 +174,16 @@ function headingAbove(text: string, at: number, heading: string): number | undef
   return start === 0 || before === '\n' || before === '\r' ? start : undefined;
 }
 
-function upsertWarnings(text: string, { id, heading }: Section, damaged: number, intact: number): readonly string[] {
+/** The heading as plain text, for a message. VS Code would make a link of `[text](command:…)`. */
+export const plainTitleOf = ({ heading }: Section): string =>
+  unescapeMarkdown(heading.replace(/^#+\s*/, ''))
+    .replaceAll('`', '')
+    .replaceAll('](', '] (');
+
+function upsertWarnings(text: string, section: Section, damaged: number, intact: number): readonly string[] {
+  const { id, heading } = section;
   const notes: string[] = [];
-  const title = heading.replace(/^#+\s*/, '');
+  const title = plainTitleOf(section);
   if (damaged > 0) {
     const what = damaged === 1 ? 'An older section' : `${damaged} older sections`;
     const end = intact > 0 ? 'The intact one was updated.' : 'The new section was added. Compare them and delete the one you do not need.';

@@ -94,10 +94,13 @@ function changedAnswersIn(saved: SavedDecision, situation: Situation): readonly 
   const before = saved.situations[saved.design ? savedPartIndex(saved, situation) : 0];
   if (!before) return [];
   const sorted = (value: Situation[string]) => (Array.isArray(value) ? [...value].sort() : value);
-  return [kindQuestion, ...questionsFor(situation.kind)].flatMap((question) => {
+  const answers = [kindQuestion, ...questionsFor(situation.kind)].flatMap((question) => {
     const [old, now] = [before, situation].map((one) => answerText(question, sorted(one[question.id])));
     return old === now ? [] : `${question.text} ${old} → ${now}.`;
   });
+  // Several projects can share a knowledge base.
+  const isOtherProject = before.app !== undefined && before.app !== situation.app;
+  return isOtherProject ? [`Which project is it for? ${before.app} → ${situation.app ?? 'none'}.`, ...answers] : answers;
 }
 
 function savedDecisionFor({ decision }: Report, text: string): SavedDecision | undefined {

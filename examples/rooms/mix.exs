@@ -19,6 +19,7 @@ defmodule Rooms.MixProject do
     [
       {:bandit, "~> 1.5"},
       {:jason, "~> 1.4"},
+      {:lazy_html, ">= 0.1.0", only: :test},
       {:phoenix, "~> 1.8"},
       {:phoenix_live_view, "~> 1.1"}
     ]

@@ -23,6 +23,9 @@ export interface Graph {
 
 export const emptyGraph: Graph = { strings: [], cells: new Int32Array(), searches: [] };
 
+/** Stands for a string that had a secret and cannot be restored. A read with it cannot be repeated, so it no longer holds. */
+export const lostString = '\0';
+
 const [fileKind, searchKind, listKind] = [0, 1, 2];
 
 const payloadAt = ({ cells }: Graph, id: ReadId): Int32Array => cells.subarray(id + 2, id + 2 + (cells[id + 1] as number));

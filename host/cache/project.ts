@@ -3,7 +3,7 @@
  * the same answers.
  */
 
-import { questionNamed } from '../../core/analysis/sources/file-queries';
+import { questionNamed, registeredDerives } from '../../core/analysis/sources/file-queries';
 import type { CacheSlot, Derive, Recorder, SourceFile } from '../../core/analysis/sources/source-file';
 import { onceFor } from '../../core/elixir/facts';
 import { withBudget } from '../../core/elixir/step-budget';
@@ -15,7 +15,7 @@ import { changesSince, definesMacro, type Snapshot, useExpansionDigest } from '.
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
 import { createGraphWriter, emptyGraph, type ReadId, searchAt } from './graph';
-import { bytesHold, createDataTest, secretsOf } from './secrets';
+import { bytesHold, createDataTest, secretsOf, withSecretReferences, withSecretsRestored } from './secrets';
 import type { CachedResult, StoredCache, StoredFile } from './stored';
 import { createReadValidator } from './validation';
 
@@ -116,6 +116,9 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     digestOfText(path, text) + (earlier ? digestOf(earlier.text) : '');
   const keyOf = ({ path, text, key }: CacheSlot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
+  const secretsInFileWith = (digest: string): readonly string[] =>
+    [...textDigests].flatMap(([path, [text, own]]) => (own === digest ? secretsOf(path, text) : []));
+
   /** Returns the results of this run, plus the stored ones that are still valid. */
   function currentResults(): ReadonlyMap<string, ReadonlyMap<string, CachedResult<Read | ReadId>>> {
     const all = new Map<string, Map<string, CachedResult<Read | ReadId>>>(results);
@@ -152,7 +155,9 @@ export function createProjectCache(before: StoredCache): ProjectCache {
         manifests: digestOf(manifests.sort().join('\n')),
       };
       ({ stored, paths: changed } = changesSince(before, snapshot));
+      stored = { ...stored, graph: withSecretsRestored(stored.graph, secretsInFileWith) };
       validation = createReadValidator(stored.graph, changed, files, safeAnswerTo);
+      for (const derive of registeredDerives()) nameOf(derive);
       storedSearches = new Map(
         stored.graph.searches.map((id) => searchAt(stored.graph, id)).map((read) => [read.search + read.argument, read]),
       );
@@ -209,8 +214,8 @@ export function createProjectCache(before: StoredCache): ProjectCache {
       const all = new Map<string, Map<string, CachedResult>>();
       for (const [path, kinds] of currentResults())
         for (const [kind, { key, value, read }] of kinds)
-          if (!holdsSecret([value, read]))
-            getOrCreateTable(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
+          if (!holdsSecret(value)) getOrCreateTable(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
+      const byDigest = new Map([...secrets].flatMap(([path, own]) => (own.length > 0 ? [[textDigests.get(path)?.[1] ?? '', own]] : [])));
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
       const asked = sources?.macros.uses().map((use) => [use, useExpansionDigest(sources.macros, use)] as const) ?? [];
       return {
@@ -219,7 +224,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
         uses: [...new Map([...stored.uses, ...asked].map((each) => [each[0].join(' '), each])).values()],
         repos: sources?.macros.repos.key ?? '',
         results: all,
-        graph: graph.finish(),
+        graph: withSecretReferences(graph.finish(), byDigest, (text) => files.has(text)),
       };
     },
   };

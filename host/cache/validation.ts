@@ -4,7 +4,7 @@ import { searchNamed } from '../../core/analysis/sources/file-queries';
 import type { SourceFile } from '../../core/analysis/sources/project-sources';
 import type { FileRead, SearchRead } from '../../core/incremental/reads';
 import type { Hash } from './digest';
-import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from './graph';
+import { fileReadAt, type Graph, listAt, lostString, pathAt, type ReadId, searchAt } from './graph';
 
 export interface ReadValidator {
   holds(read: ReadId | undefined): boolean;
@@ -25,7 +25,7 @@ export function createReadValidator(
 
   function searchHolds({ search, argument, paths }: SearchRead): boolean {
     const passed = new Set(paths.filter((path) => changed.has(path)));
-    const test = searchNamed(search)?.testFor(...JSON.parse(argument));
+    const test = argument === lostString ? undefined : searchNamed(search)?.testFor(...JSON.parse(argument));
     const passing = test && present.filter(test);
     return passing?.length === passed.size && passing.every(({ path }) => passed.has(path));
   }
@@ -40,12 +40,13 @@ export function createReadValidator(
 
   function fileHolds(id: ReadId): boolean | undefined {
     const read = fileReadAt(graph, id);
+    if ([read.path, read.question, read.argument].includes(lostString)) return false;
     return answerTo(read)?.every((half, at) => half === read.answer[at]);
   }
 
   function verdictOf(id: ReadId): boolean | undefined {
     const path = pathAt(graph, id);
-    if (path !== undefined && !changed.has(path)) return true;
+    if (path !== undefined && path !== lostString && !changed.has(path)) return true;
     if (verdicts.has(id) || doubted.has(id)) return verdicts.get(id);
     const list = listAt(graph, id);
     const verdict = list ? allHold(list) : path === undefined ? searchHolds(searchAt(graph, id)) : fileHolds(id);

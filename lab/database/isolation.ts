@@ -1,7 +1,7 @@
-/** Creates and migrates the scratch databases, and keeps each VM that runs the user's code from connecting to any other database. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
+import { command as commandAdvice } from '../../core/lab/advice';
 import { LabError } from '../error';
 import { missingVariableAdvice } from '../nodes/explain';
 import { Fence } from '../nodes/fence';
@@ -122,7 +122,7 @@ export async function isolateDatabases(
   if (isEmbedded)
     throw new LabError(
       `${groups[0]?.[0].name} uses SQLite, whose file belongs to one node, and a drill runs a cluster. ` +
-        'Use `netsplit race`, or neither configure nor start that Repo in this Mix environment.',
+        `Use ${commandAdvice('race')}, or neither configure nor start that Repo in this Mix environment.`,
     );
   const parts = await prepare(createDatabase);
   if (!asTemplate) return { ...(await open(parts)), connections: () => connectionsOf(parts) };
@@ -201,9 +201,9 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
         .call(migrate, missing ? { ...plan, structure: null } : plan)
         .catch(rethrowWithAdvice((reason) => needsLoader ?? migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
       if (needsLoader && !migrated.found) throw new LabError(needsLoader);
-      if (missing) run.progress(`${unloaded}. Its tables come from the migrations alone.`);
+      if (missing) run.progress(`${unloaded}. Its tables come from the migrations alone.`, 'notice');
       // Do not warn about missing migrations if another Repo has already migrated this database.
-      if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note);
+      if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note, 'notice');
       isMigrated ||= migrated.found;
     }
   }
@@ -215,7 +215,7 @@ function createConnectionGuard(run: Run, routes: readonly DatabaseRoute[]): Isol
     vm.on(connectionRefused, (refusal) => {
       const error = refusalError(refusal);
       if (kind === 'node') run.abort(error);
-      else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`);
+      else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`, 'notice');
       reported.add(error.message);
     });
     await vm.call(installGuardRequest, { routes, sandbox: kind === 'mix test' });

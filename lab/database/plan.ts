@@ -1,5 +1,6 @@
 /** Decides, from the Repos' configuration alone, which scratch databases are needed, and refuses what cannot be isolated. */
 
+import { option } from '../../core/lab/advice';
 import { addToGroup } from '../../core/text/collections';
 import { excerpt, LabError } from '../error';
 import { missingVariableAdvice } from '../nodes/explain';
@@ -103,7 +104,7 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
     if (remote)
       throw new LabError(
         `${name} uses the server ${remote.host}, which is not on this machine. ` +
-          `Point it at a local PostgreSQL, or allow a scratch database there with --database-host ${remote.host}.`,
+          `Point it at a local PostgreSQL, or allow a scratch database there with ${option('database-host', remote.host)}.`,
       );
   }
   return [...groups.values()];

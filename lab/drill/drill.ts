@@ -11,7 +11,7 @@ import { type ExploredCalls, type ExploreOptions, explore } from './calls/explor
 import { countConfiguredNodes, type ProjectTraits, traitsOf } from './cluster/traits';
 import { capacityOf } from './planning/capacity';
 import { recordScenarioTime, type Timetable, timeLeft, timeLeftTogether, timetableOf } from './planning/estimate';
-import type { NodePool } from './planning/node-pool';
+import { NodePool } from './planning/node-pool';
 import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './planning/outline';
 import type { DrillProgress, DrillRun, ScenarioSoFar } from './result';
 import { withOldAndNewPlaces } from './run/both-places';
@@ -30,7 +30,7 @@ export interface DrillOptions extends LabOptions {
   readonly budgetMs?: number | undefined;
   /** The `performance.now()` at which the scenarios end, even if `budgetMs` is not spent. */
   readonly deadline?: number | undefined;
-  /** Runs the drills at the same time on this pool, unless `canOverlap` is false for the project. */
+  /** The pool that these drills share with those of other labs. No pool is used if `canOverlap` is false for the project. */
   readonly pool?: NodePool | undefined;
   /** Runs only the scenario chains that fall into this shard, so one drill may be divided among several shards. */
   readonly shard?: Shard | undefined;
@@ -76,7 +76,7 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
     const drills: PlannedDrill[] = [];
     for (const planned of specs.flatMap((spec) => planDrill(lab, spec, options)))
       drills.push({ ...planned, previous: planned.spec.from ? await lab.previous(planned.spec.from) : undefined });
-    options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
+    options.onEvent({ type: 'planned', root, scenarios: drills.map(({ outline }) => outline) });
     await options.onReady?.(canOverlap(traits));
     return { root, specs, histories: await runApart(lab, drills, options, traits) };
   } catch (error) {
@@ -149,7 +149,7 @@ async function runDrills(
 ): Promise<readonly DrillHistory[]> {
   const { deadline = Infinity, onEvent } = options;
   const budgetMs = Math.max(0, deadline - performance.now());
-  const pool = canOverlap(traits) ? options.pool : undefined;
+  const pool = canOverlap(traits) ? (options.pool ?? (drills.length > 1 ? new NodePool() : undefined)) : undefined;
   const budget = new AbortController();
   const interruption = new AbortController();
   const interrupt = () => interruption.abort(options.signal?.aborted ? new Error(interrupted.message) : lab.signal.reason);
@@ -170,9 +170,11 @@ async function runDrills(
   );
   let [finished, value] = [0, 0];
   let fatal: DrillHistory['stopped'];
+  /** The latest step of any running drill. */
+  let step: string | undefined;
   const runDrill = async (planned: PlannedDrill, index: number): Promise<DrillHistory> => {
     const timetable = timetables[index] as Timetable;
-    let step = pool && 'waiting for room';
+    step = pool && 'waiting for room';
     const showProgress = () => {
       if (step === undefined) return;
       const now = performance.now();
@@ -205,7 +207,7 @@ async function runDrills(
     const { history } = runner;
     if (fatal) history.stopped = fatal;
     else {
-      onEvent({ type: 'started', drill: planned.outline });
+      onEvent({ type: 'started', scenario: planned.outline });
       // Refresh the estimate periodically, since a step can take many seconds.
       const ticker = setInterval(showProgress, 1000);
       const watch = options.onResult && setInterval(createOverlapWatch(history, onResult), 500);

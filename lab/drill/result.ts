@@ -1,8 +1,11 @@
 /** The results of `netsplit drill`, as plain data for the reports, the picture and the editor. Types only. */
+
+import type { RunProgress } from '../../core/lab/progress';
 import type { Severity } from '../../core/lint/rule';
 import type { Measurement, PossibleCause } from '../../core/picture/types';
 import type { DrillHistory, DrillOutline, Label, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
+import type { ScriptDoubt } from '../history/script';
 import type { DrillSpec } from './spec';
 
 /** `survived` is a weak pass: nothing failed, but beyond staying up, the user's code was not really checked (see `Coverage.checked`). */
@@ -77,6 +80,8 @@ export interface DrillResult {
   readonly caveat?: string;
   /** An expression for `--at-most-one`, from a read that showed two leaders during a partition. */
   readonly splitRead?: string;
+  /** Not included in reports. */
+  readonly scriptDoubts?: readonly ScriptDoubt[];
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];
   /** The gaps in this run's coverage, if nothing failed, followed by the history's notes. */
@@ -84,13 +89,13 @@ export interface DrillResult {
 }
 
 export type DrillProgress =
-  | { readonly type: 'planned'; readonly root: string; readonly drills: readonly DrillOutline[] }
-  | { readonly type: 'started'; readonly drill: DrillOutline }
+  | { readonly type: 'planned'; readonly root: string; readonly scenarios: readonly DrillOutline[] }
+  | { readonly type: 'started'; readonly scenario: DrillOutline }
   /**
    * Sent at each step, and once a second after a drill's first step. `finished` and `total` count scenarios across all drills and
    * repetitions.
    */
-  | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly text: string; readonly remainingMs: number }
+  | RunProgress
   | { readonly type: 'finished'; readonly history: DrillHistory };
 
 /** A scenario on one cluster of a drill that is still running. */

@@ -37,7 +37,8 @@ const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits
   'parse',
 );
 
-export const findDrillFiles = (root: string, onMisnamed?: OnMisnamed) => findProjectScenarioFiles('drill', root, onMisnamed);
+export const findDrillFiles = (root: string, children?: readonly string[], onMisnamed?: OnMisnamed) =>
+  findProjectScenarioFiles('drill', root, children, onMisnamed);
 export const drillFilesIn = (directory: string, onMisnamed?: OnMisnamed) => scenarioFilesIn('drill', directory, onMisnamed);
 
 /** Plans a command-line drill as is. Its expressions are validated when the first node compiles them, before the application starts. */

@@ -1,5 +1,5 @@
 /** Describes accesses that the fence blocked, for race and drill reports. */
-import { shellQuote } from '../../core/text/shell-quote';
+import { option, options } from '../../core/lab/advice';
 import { joinWithAnd } from '../../core/text/words';
 
 export interface BlockedAccess {
@@ -17,11 +17,11 @@ export interface BlockedAccess {
 
 const maxNamedTargets = 3;
 
-/** The flag that would open an access, with its value. Undefined if only the strict fence blocked it. */
+/** The option that would open an access, with its value. Undefined if only the strict fence blocked it. */
 export function allowFlagOf({ host, program, folder }: BlockedAccess): string | undefined {
-  if (host) return `--allow-host ${shellQuote(host)}`;
-  if (program) return `--allow-program ${shellQuote(program)}`;
-  return folder ? `--allow-write ${shellQuote(folder)}` : undefined;
+  if (host) return option('allow-host', host);
+  if (program) return option('allow-program', program);
+  return folder ? option('allow-write', folder) : undefined;
 }
 
 /** Returns e.g. `the application tried to run git from lib/shop.ex:12, and the fence stopped it`. */
@@ -37,14 +37,14 @@ export function blockedAccessText(accesses: readonly BlockedAccess[]): string {
 /** The flags that open or ignore what was blocked. `strictAdvice` is for accesses that only the strict fence blocked. */
 export function fenceAdvice(
   accesses: readonly BlockedAccess[],
-  strictAdvice = 'Stub that in this Mix environment, or run without --offline.',
+  strictAdvice = `Stub that in this Mix environment, or run without ${option('offline')}.`,
 ): string {
-  const allow = new Set(accesses.flatMap((access) => allowFlagOf(access) ?? []));
-  if (allow.size === 0) return strictAdvice;
-  const ignore = new Set(accesses.flatMap(({ host }) => (host ? `--ignore-host ${shellQuote(host)}` : [])));
+  if (!accesses.some(allowFlagOf)) return strictAdvice;
+  const valuesOf = (field: 'host' | 'program' | 'folder') => [...new Set(accesses.flatMap((access) => access[field] || []))];
+  const allow = options({ 'allow-host': valuesOf('host'), 'allow-program': valuesOf('program'), 'allow-write': valuesOf('folder') });
   const sentences = [
-    `If the lab may really use that, pass ${[...allow].join(' ')}.`,
-    ignore.size > 0 && `If it does not matter, pass ${[...ignore].join(' ')}.`,
+    `If the lab may really use that, pass ${allow}.`,
+    valuesOf('host').length > 0 && `If it does not matter, pass ${option('ignore-host', valuesOf('host'))}.`,
     accesses.some(({ program }) => program) && 'An allowed program is not fenced.',
     accesses.some(({ folder }) => folder) && 'Allowed files really change, so use ones that you can lose.',
   ];

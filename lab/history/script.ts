@@ -28,6 +28,13 @@ export interface ScriptCall {
   readonly origin?: Place;
 }
 
+/** Why a script has no verdict. `reason` is that of its scenario: `message`, after the place. */
+export interface ScriptDoubt {
+  readonly reason: string;
+  readonly message: string;
+  readonly place: Place;
+}
+
 export interface ScriptEnd {
   readonly type: 'script-end';
   /** `failed` is a finding. An `invalid` script has a mistake or ran out of time, which says nothing about the application. */

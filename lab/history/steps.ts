@@ -6,9 +6,10 @@ export type ServingNode = 'a' | 'b';
 
 /**
  * `table` is ETS, DETS, `:counters` or `:atomics`; `term` is `:persistent_term` or the application environment; `library` is what a dependency
- * such as Cachex or Hammer keeps; `broadcast` is the subscribers of a local broadcast; `cluster` is reachable from every node, as with `:global`.
+ * such as Cachex or Hammer keeps; `broadcast` is the subscribers of a local broadcast; `children` is those of a supervisor; `cluster` is
+ * reachable from every node, as with `:global`.
  */
-export type StoreKind = 'table' | 'term' | 'process' | 'registry' | 'library' | 'files' | 'broadcast' | 'cluster';
+export type StoreKind = 'table' | 'term' | 'process' | 'registry' | 'library' | 'files' | 'broadcast' | 'children' | 'cluster';
 
 export interface Store {
   /** A unique name that can be used in a sentence: `the ETS table :codes`. */
@@ -32,6 +33,10 @@ export interface StoreAccess {
   readonly place?: Place | null;
   /** Whether the access came from a telemetry handler. */
   readonly measures?: boolean;
+  /** Whether the access is a lookup in a cluster-wide registry, or a call to other nodes. */
+  readonly asks?: boolean;
+  /** Whether a write ignores what the store held, as `:ets.insert/2` does and `:ets.update_counter/3` does not. */
+  readonly blind?: boolean;
 }
 
 /** Here `look` is not a poll: it is the test's direct access to a store, or a call of a function that only tests call. */
@@ -50,6 +55,10 @@ export interface Step {
   readonly file?: string | null;
   /** For an `event` step, the index of the step that opened its socket. */
   readonly socket?: number | null;
+  /** Whether the step raised or exited. */
+  readonly raised?: boolean;
+  /** Whether the test ties the step to one node: it reads a local store itself, or passes its own pid, a reference or a port. */
+  readonly isLocal?: boolean;
   readonly touches: readonly StoreAccess[];
 }
 
@@ -60,8 +69,10 @@ export interface Test extends Place {
 
 /** Where the steps of one trial run. Numbers are indexes of steps. */
 export interface Placement {
-  /** The inclusive range of steps that `b` serves. `event` and `look` steps instead run where their socket or data is. */
-  readonly onB?: readonly [number, number];
+  /** The inclusive ranges of steps that `b` serves. `event` and `look` steps instead run where their socket or data is. */
+  readonly onB?: readonly (readonly [number, number])[];
+  /** Steps that count as calls, although only tests call their function. */
+  readonly asCalls?: readonly number[];
   /** Both nodes restart before this step. */
   readonly restartAt?: number;
   /** The `reads` are repeated on both nodes after each of the `writes`. */
@@ -70,25 +81,53 @@ export interface Placement {
   readonly everywhere: readonly number[];
   /** The stores that the lab shares between the nodes, or keeps over the restart. */
   readonly shared: readonly string[];
+  /** The lines, as `path:line`, that still read their own node's copy of a shared store, since the application asks each node there. */
+  readonly perNode?: readonly string[];
   /** The pause that allows for replication between a write and the next step on the other node. */
   readonly pauseMs: number;
 }
 
-/**
- * The read step `read`, repeated after step `after`, with different results on the two nodes. `answers` are from `a`, `b`, and `a` again.
- */
+/** The read step `read`, repeated after step `after`. `answers` are from `a`, `b`, and `a` again, and empty if the nodes agree. */
 export interface RepeatedRead {
   readonly read: number;
   readonly after: number;
   readonly answers: readonly [string, string, string];
+  /** Whether node `a` raised, exited or answered with a server error. */
+  readonly hasFailed?: boolean;
   /** Whether node `b` returned the same result as the previous time that this read was repeated. */
   readonly isStale: boolean;
+}
+
+export interface TestFailure {
+  readonly message: string;
+  /** The line in the test's file. */
+  readonly line?: number | null;
+  /**
+   * `mailbox` is a failed `assert_receive` or the like. `ownership` is the error of a mock or a sandbox that does not know the process.
+   * `local-call` is the error of a function that works only within a node, such as `Process.info/2`.
+   */
+  readonly kind: 'assertion' | 'mailbox' | 'ownership' | 'local-call' | 'error';
+  /** The formatted frames, the innermost first. */
+  readonly stack: readonly string[];
+  /** The innermost frame in the application. */
+  readonly place?: Place | null;
+}
+
+/** The crash of a process in the application's code. `step` is the index of the latest step. */
+export interface Crash extends Pick<TestFailure, 'message' | 'stack'> {
+  readonly place: Place;
+  readonly node: ServingNode;
+  readonly step: number;
 }
 
 export interface TestRun {
   readonly test: Test;
   readonly steps: readonly Step[];
-  readonly failure?: { readonly message: string; readonly line?: number | null } | null;
+  /** Whether the test has the tag `:one_node`. */
+  readonly isOneNode?: boolean;
+  readonly failure?: TestFailure | null;
+  /** Recorded only in trials. */
+  readonly crashes: readonly Crash[];
   readonly repeats: readonly RepeatedRead[];
   /** Why the run proves nothing, such as the exit of the application. */
   readonly spoiled?: string | null;

@@ -1,4 +1,5 @@
 /** Turns configuration, startup and disk errors into messages with a cause and advice. */
+import { option, options } from '../../core/lab/advice';
 import { excerpt, LabError } from '../error';
 
 /** Returns advice if the output reports a missing environment variable, as `System.fetch_env!/1` and Phoenix's `runtime.exs` do. */
@@ -40,7 +41,7 @@ export function startTimeoutError(log: string, node: string, timeoutMs: number):
 export function nodeNamesError(names: readonly string[]): LabError {
   return new LabError(
     `the application contacts ${names.join(', ')} by name, and the lab has no such node. ` +
-      `Name the lab's nodes with ${names.map((name) => `--node-name ${name}`).join(' ')}, or take the names from Node.list/0.`,
+      `Name the lab's nodes with ${option('node-name', names)}, or take the names from Node.list/0.`,
   );
 }
 
@@ -51,8 +52,8 @@ export function missingNodesError(names: readonly string[], own: readonly string
   const given = own.filter((name, index) => name !== defaults[index]);
   const all = [...new Set([...given, ...names])];
   const flags = all.every((name) => defaults.includes(name))
-    ? `--nodes ${Math.max(...all.map((name) => defaults.indexOf(name))) + 1}`
-    : `${all.map((name) => `--node-name ${name}`).join(' ')}${all.length > 1 ? ` --nodes ${all.length}` : ''}`;
+    ? option('nodes', Math.max(...all.map((name) => defaults.indexOf(name))) + 1)
+    : options({ 'node-name': all, ...(all.length > 1 && { nodes: all.length }) });
   return new LabError(
     `the application contacts ${names.join(', ')} by name, and the lab has no such node. ` +
       `Run the drill with ${flags}, or take the names from Node.list/0.`,

@@ -136,6 +136,11 @@ export class Mirror {
     return this.#written === this.#stateStamp();
   }
 
+  /** A digest of the copied files and the compiled modules. If it is the same as after a compilation, another would change nothing. */
+  fingerprint(): string {
+    return digest(this.tree, JSON.stringify([this.sources, this.#state.stamps]), this.#modules());
+  }
+
   #stateStamp(): string {
     const state = lstatSync(path.join(this.options.home, 'state.json'), { throwIfNoEntry: false });
     return `${state?.ino} ${state?.mtimeMs}`;

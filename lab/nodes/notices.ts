@@ -1,5 +1,7 @@
 /** Reports which files were not copied to the nodes, and why copying is slow. */
+
 import path from 'node:path';
+import { isFor, option } from '../../core/lab/advice';
 import { joinWithAnd } from '../../core/text/words';
 import { isWithin } from '../../host/paths';
 import { copySizeLimits } from './listing';
@@ -39,6 +41,6 @@ function reportUncopiedPaths(run: Run, root: string, files: readonly string[]): 
   const paths = files.map((file) => path.relative(root, file) || '.').sort();
   const shown = paths.length > maxPathsShown ? [...paths.slice(0, maxPathsShown - 1), `${paths.length - maxPathsShown + 1} more`] : paths;
   run.notice(
-    `Not copied, because large and not in git: ${joinWithAnd(shown)}. The nodes see such a folder as empty. To copy one, pass --copy ${paths[0]}.`,
+    `Not copied, because large and not in git: ${joinWithAnd(shown)}. The nodes see such a folder as empty. To copy one, ${isFor('editor') ? 'put' : 'pass'} ${option('copy', paths.slice(0, 1))}.`,
   );
 }

@@ -1,5 +1,5 @@
 /** Finds the Mix project and compiles it in the lab's mirror. */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { repositoryOf } from '../../host/paths';
 import { excerpt, LabError } from '../error';
@@ -65,6 +65,7 @@ export interface Project extends BuildDescription, BuildLocation {
   readonly cache: string;
   /** The absolute paths given with `--copy`, which are copied in full. */
   readonly whole: readonly string[];
+  readonly compilations: Compilations | undefined;
   /** Runs `work` while no other run changes the mirror. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
   /** Whether no other run has updated the mirror since this one did. */
@@ -89,14 +90,31 @@ export interface BuildVariant {
   explain(output: string, compiledIn: string): LabError;
 }
 
-type BuildOptions = Pick<Project, 'root' | 'mixEnv' | 'toolchain' | 'whole' | 'exclusively'>;
+/** The result of one run of Mix. `needs` is set if it stopped for dependencies that the mirror lacks. */
+interface Compilation {
+  needs?: DependencyLocations;
+  description?: BuildDescription;
+  output: string;
+  waiting?: Vm;
+}
+
+/** The compilations of a command that opens several labs, by `Mirror.fingerprint`. */
+export type Compilations = Map<string, Compilation>;
+
+type BuildOptions = Pick<Project, 'root' | 'mixEnv' | 'toolchain' | 'whole' | 'exclusively' | 'compilations'>;
+
+interface PathDependency extends Application {
+  /** Whether its `mix.exs` sets `package`. */
+  readonly isPackage: boolean;
+}
 
 const sourcesFound = event<DependencyLocations>('sources');
 const buildFinished = event<
-  Omit<BuildDescription, 'dependencySources'> & { readonly paths: readonly Application[]; readonly waits: boolean }
+  Omit<BuildDescription, 'dependencySources'> & { readonly paths: readonly PathDependency[]; readonly waits: boolean }
 >('built');
 export const resume = request<NoArgument, null>('Netsplit.Control', 'resume');
 
+/** The nearest directory with a `mix.exs`. */
 export function findProjectRoot(cwd: string): string {
   let root = realpathSync.native(cwd);
   while (!existsSync(path.join(root, 'mix.exs'))) {
@@ -104,15 +122,7 @@ export function findProjectRoot(cwd: string): string {
       throw new LabError(`there is no mix.exs in ${cwd} or above it. Run this command in the directory of a Mix project.`);
     root = path.dirname(root);
   }
-  const umbrella = path.resolve(root, '../..');
-  const appsPath = appsPathOf(umbrella);
-  return appsPath !== undefined && path.resolve(umbrella, appsPath) === path.dirname(root) ? umbrella : root;
-}
-
-/** The `apps_path` of the project in `root`, if it is an umbrella. */
-export function appsPathOf(root: string): string | undefined {
-  const manifest = path.join(root, 'mix.exs');
-  return existsSync(manifest) ? /\bapps_path: *"([^"]+)"/.exec(readFileSync(manifest, 'utf8'))?.[1] : undefined;
+  return root;
 }
 
 export function mixEnvOf(env: Environment, fallback: string): string {
@@ -151,6 +161,7 @@ export async function buildProject(
   toolchain: Toolchain,
   whole: readonly string[],
   runsTests = false,
+  compilations?: Compilations,
 ): Promise<Project> {
   const home = buildDirectoryOf(run, { root, mixEnv, toolchain });
   removeUnusedBuilds(path.dirname(home), home);
@@ -159,7 +170,7 @@ export async function buildProject(
   const exclusively = <T>(work: () => Promise<T>) => withLock(path.join(home, 'lock'), run.signal, onWait, work);
   return exclusively(() => {
     run.progress(`Compiling the project (MIX_ENV=${mixEnv})`);
-    return buildIn(run, home, { root, mixEnv, toolchain, whole, exclusively }, runsTests);
+    return buildIn(run, home, { root, mixEnv, toolchain, whole, exclusively, compilations }, runsTests);
   });
 }
 
@@ -178,7 +189,7 @@ export function buildVariant(run: Run, project: Project, home: string, variant: 
 }
 
 async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: boolean, variant?: BuildVariant): Promise<Project> {
-  const { root, mixEnv, toolchain, whole, exclusively } = wanted;
+  const { root, mixEnv, toolchain, whole, exclusively, compilations } = wanted;
   writeFileSync(path.join(home, 'project'), root);
   const [build, deps] = [path.join(root, '_build', mixEnv), path.resolve(root, run.env.MIX_DEPS_PATH || 'deps')];
   const foreign = toolAndCacheDirectories(run, toolchain);
@@ -194,7 +205,9 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
     const layout = { ...layoutOf(mirror, root, build, repository, foreign), ...variant?.layout };
     const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };
     await syncWithUserBuild(run, mirror, location, variant?.rebuilt);
-    const { needs, description, output, waiting } = await compile(run, location, mirror, flags)
+    const { needs, description, output, waiting } = await Promise.resolve(
+      compilations?.get(mirror.fingerprint()) ?? compile(run, location, mirror, flags),
+    )
       .then(async (result) => {
         if (result.description) await variant?.finish(mirror.tree);
         return result;
@@ -204,6 +217,7 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
       sources = needs;
       continue;
     }
+    compilations?.set(mirror.fingerprint(), { output, ...(description && { description }) });
     reportCopyProblems(run, root, mirror);
     if (!description) throw fullDiskIn(output) ?? variant?.explain(output, location.compiledIn) ?? compileError(output, mixEnv);
     let mix = waiting;
@@ -216,7 +230,8 @@ async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: 
       return undefined;
     };
     const consolidated = copyProtocols(run, description.consolidated);
-    return { ...location, ...description, consolidated, cache: path.join(home, 'rewritten'), whole, exclusively, isUntouched, takeMix };
+    const cache = path.join(home, 'rewritten');
+    return { ...location, ...description, consolidated, cache, whole, compilations, exclusively, isUntouched, takeMix };
   }
 }
 
@@ -230,15 +245,10 @@ function copyProtocols(run: Run, consolidated: string): string {
   return copy;
 }
 
-async function compile(
-  run: Run,
-  location: BuildLocation,
-  mirror: Mirror,
-  flags: readonly string[],
-): Promise<{ needs?: DependencyLocations; description?: BuildDescription; output: string; waiting?: Vm }> {
+async function compile(run: Run, location: BuildLocation, mirror: Mirror, flags: readonly string[]): Promise<Compilation> {
   const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...flags]));
   watchUncopiedPaths(run, location.root, mix);
-  const result: { needs?: DependencyLocations; description?: BuildDescription; waiting?: Vm } = {};
+  const result: Omit<Compilation, 'output'> = {};
   mix.on(sourcesFound, (found) => {
     const needs = mirror.changedSources(found);
     if (!needs) return void mix.call(resume, {}).catch(() => {});
@@ -248,7 +258,7 @@ async function compile(
   mix.on(buildFinished, ({ paths, waits, ...description }) => {
     if (waits) result.waiting = mix;
     const inMirror = (file: string) => mirror.tree + file;
-    const own = paths.filter(({ directory }) => isOwnPathDependency(directory, location.root));
+    const own = paths.filter((each) => isOwnPathDependency(each, location.root));
     result.description = {
       ...description,
       applications: [...own, ...description.applications].map((application) => ({ ...application, ebin: inMirror(application.ebin) })),
@@ -272,15 +282,11 @@ async function compile(
   return { ...result, output: mix.output() };
 }
 
-/**
- * Guesses whether a path dependency is the user's own code: it is in the same repository, is not in a vendor directory, and has no
- * `package:` in its `mix.exs`.
- */
-function isOwnPathDependency(directory: string, root: string): boolean {
-  const [repository, manifest] = [repositoryOf(root), path.join(directory, 'mix.exs')];
-  if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(manifest)) return false;
-  const isVendored = /(?:^|\/)(?:\w*deps|vendor\w*|third[_-]party)\//.test(path.relative(root, directory));
-  return !isVendored && !/\bpackage:/.test(readFileSync(manifest, 'utf8'));
+/** Guesses whether a path dependency is the user's own code: it is in the same repository, and is neither vendored nor a package. */
+function isOwnPathDependency({ directory, isPackage }: PathDependency, root: string): boolean {
+  const repository = repositoryOf(root);
+  if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(path.join(directory, 'mix.exs'))) return false;
+  return !isPackage && !/(?:^|\/)(?:\w*deps|vendor\w*|third[_-]party)\//.test(path.relative(root, directory));
 }
 
 export const lacksDependencies = (output: string): boolean => /mix deps\.get|Could not find an SCM|Could not find Hex/.test(output);

@@ -2,7 +2,6 @@
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { namesAllowFlag } from '../../core/lab/allow-flags';
 import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
 import { LabError } from '../error';
@@ -12,6 +11,9 @@ import { createRunDirectory, remove } from './directories';
 import { type Permissions, permissionsOf } from './permissions';
 import { ProjectSecrets } from './secrets';
 import { Vm } from './vm';
+
+/** Receives the name of a slow stage, or a notice, which does not end the current stage. */
+export type Progress = (message: string, kind?: 'notice') => void;
 
 /**
  * The longest `TMPDIR` to give a node, in bytes. It is the usual length on macOS, and leaves room for a Unix socket's name within the
@@ -45,7 +47,7 @@ export class Run {
     readonly env: Environment,
     /** The lab's part of the user's cache directory. */
     readonly cache: string,
-    readonly progress: (message: string) => void,
+    readonly progress: Progress,
     readonly permissions: Permissions = permissionsOf({}),
     private readonly onBlocked?: (access: BlockedAccess) => void,
   ) {
@@ -56,7 +58,7 @@ export class Run {
   notice(text: string): void {
     if (this.notices.includes(text)) return;
     this.notices.push(text);
-    this.progress(text);
+    this.progress(text, 'notice');
   }
 
   /** Records an access that the default fence blocked, once for each flag that would allow it. */
@@ -68,8 +70,10 @@ export class Run {
 
   /** Puts the blocked accesses in front of an error's message, since they may have caused it. */
   explain(error: unknown): unknown {
-    if (error instanceof LabError && this.#blocked.length > 0 && !namesAllowFlag(error.message))
-      error.message = `${blockedAccessAdvice(this.#blocked)} Try a flag first, since that may be why ${error.message}`;
+    if (error instanceof LabError && this.#blocked.length > 0 && !error.hasFenceAdvice) {
+      error.message = `${blockedAccessAdvice(this.#blocked)} Try that first, since that may be why ${error.message}`;
+      error.hasFenceAdvice = true;
+    }
     return error;
   }
 

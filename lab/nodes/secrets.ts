@@ -1,8 +1,9 @@
-/** Finds the secrets that a project loads from `.env` and from ignored files, so that they are masked like those of the shell. */
+/** Finds the secrets that a project loads from outside its repository, so that they are masked like those of the shell. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseEnv } from 'node:util';
 import { tryOrUndefined } from '../../core/text/attempt';
+import { getOrCreate } from '../../core/text/collections';
 import { decodeLossy } from '../../core/text/encoding';
 import { addSecretValues, spellingsOf } from '../../core/text/mask-values';
 import { isWithin } from '../../host/paths';
@@ -21,24 +22,37 @@ const configurationLoaded = event<Settings>('configuration_loaded');
 
 const dotenvName = /^\.env(?:rc)?(?:[._-]|$)|\.env$/;
 const exampleName = /example|sample|template|\.dist$/;
+const defaultsName = /^mix\.exs$|\.app\.src$/;
 
 /** A larger file is an asset or a log. */
 const maxFileBytes = 64 * 1024;
 
 const textOf = (file: string): string => tryOrUndefined(() => decodeLossy(readFileSync(file)).replaceAll('\r\n', '\n')) ?? '';
 
+const isIn = (texts: readonly string[], value: string): boolean =>
+  spellingsOf(value).some((spelling) => texts.some((text) => text.includes(spelling)));
+
 export class ProjectSecrets {
   /** What is not in the repository: the texts of ignored files and of `.env`, by path. */
   readonly #texts = new Map<string, string>();
+  /** The files of the repository, and those that hold the default settings of dependencies. */
+  readonly #publicFiles = new Set<string>();
+  readonly #isPublic = new Map<string, boolean>();
 
   /** Call this before the project's code runs, since an error may quote a secret. `deps` is the folder of the fetched dependencies. */
   readFiles({ entries, ignored }: Listing, deps: string): void {
     for (const [file, entry] of entries) {
-      if (entry.kind === 'directory' || this.#texts.has(file) || isWithin(deps, file)) continue;
+      if (entry.kind === 'directory' || this.#texts.has(file)) continue;
       const name = path.basename(file);
+      const isFetched = isWithin(deps, file);
+      if (isFetched && !defaultsName.test(name)) continue;
       const isDotenv = dotenvName.test(name) && !exampleName.test(name);
       const target = entry.kind === 'link' ? entries.get(entry.target) : entry;
-      if (target?.kind !== 'file' || target.size > maxFileBytes || !(isDotenv || ignored.has(file))) continue;
+      if (target?.kind !== 'file' || target.size > maxFileBytes) continue;
+      if (isFetched || !(isDotenv || ignored.has(file))) {
+        this.#publicFiles.add(target.source ?? file);
+        continue;
+      }
       const text = textOf(file);
       this.#texts.set(file, text);
       // A library such as Dotenvy sets no variable. A file such as `master.key` is one value.
@@ -47,13 +61,24 @@ export class ProjectSecrets {
     }
   }
 
-  /** A configured value counts only if it comes from a variable or from such a file. `config/test.exs` has made-up ones. */
+  /** A configured value counts unless only the repository has it, as with the made-up ones of `config/test.exs`. */
   watch(vm: Vm): void {
     vm.on(configurationLoaded, ({ variables, configured }) => {
-      const named = configured.flatMap(([name, value]) => secretValuesOf({ [name]: value }));
+      const beside = { ...variables, ...Object.fromEntries(configured) };
+      const named = configured.flatMap(([name, value]) => secretValuesOf({ [name]: value }, beside));
       const sources = [...Object.values(variables), ...this.#texts.values()];
-      const isPrivate = (value: string) => spellingsOf(value).some((spelling) => sources.some((text) => text.includes(spelling)));
+      // A heredoc has its lines with an indentation.
+      const isPrivate = (value: string) => isIn(sources, value) || !value.split('\n').every((line) => this.#isInRepository(line.trim()));
       addSecretValues([...secretValuesOf(variables), ...named.filter(isPrivate)]);
+    });
+  }
+
+  /** Reads the scripts first, since they have nearly all settings. */
+  #isInRepository(value: string): boolean {
+    return getOrCreate(this.#isPublic, value, () => {
+      const rank = (file: string) => (file.endsWith('.exs') ? Number(!file.includes('/config/')) : 2);
+      const files = [...this.#publicFiles].sort((x, y) => rank(x) - rank(y));
+      return files.some((file) => isIn([textOf(file)], value));
     });
   }
 }

@@ -10,6 +10,7 @@ import type { Environment } from './child';
 import type { Project } from './project';
 
 const absolutePathPattern = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
+const driverPattern = /\b(?:Postgrex|MyXQL|Tds)\b/;
 const socketConnectPattern = /:(?:gen_tcp|ssl)\.connect\b/;
 /**
  * Matches uses of replication slots or of the oldest open transaction. Both are server-wide, so separate scratch databases do not isolate
@@ -30,8 +31,10 @@ export function sharedStoreOf(
   const isLocation = (name: string) =>
     !/^(?:HOME|TMPDIR|PWD|PATH)$/.test(name) && /^(?:\/|(?!ecto|postgres)\w+:\/\/)/.test(env[name] ?? '');
   const location = envVariablesIn(sources).find(isLocation);
+  // Each configured Repo has a scratch database, so without one a driver is used only if the project calls it.
+  const isShared = ({ service }: { service?: string }) => (service === 'postgres' ? !hasScratch && driverPattern.test(sources) : service);
   return (
-    packagesOf(project, sources).find(({ service }) => service && !(service === 'postgres' && hasScratch))?.name ??
+    packagesOf(project, sources).find(isShared)?.name ??
     absolutePathPattern.exec(sources)?.[1] ??
     (location && `the location in ${location}`) ??
     (serverWideStatePattern.test(sources) ? 'the replication slots and transaction ids of PostgreSQL' : undefined) ??

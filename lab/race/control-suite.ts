@@ -1,6 +1,8 @@
 /** Finds out whether the lab's instrumentation makes `mix test` fail, by running the tests without it. */
+
 import { capitalize, countWithNoun } from '../../core/text/words';
 import { planSeeds } from '../database/migrations';
+import { excerpt, LabError } from '../error';
 import { type BlockedAccess, blockedAccessAdvice } from '../history/fence';
 import type { Lab } from '../lab';
 import { Rejection } from './proof/rejection';
@@ -29,8 +31,15 @@ export async function runControl(lab: Lab, files: readonly string[], progress?: 
   return { failures, blocked, omitted: planSeeds(lab.project.aliases).flatMap(({ omitted }) => omitted) };
 }
 
-/** Says who is at fault for `failures`, and what to do. `differences` is what the failed run did and the control did not. */
-export function explainFailures(failures: number, control: ControlRun, differences: string): string {
+/** The error for a `mix test` that `problem` describes. `differences` is what that run did and the control did not. */
+export function failedSuiteError(problem: string, output: string, failures: number, control: ControlRun, differences: string): LabError {
+  const error = new LabError(`${problem} ${explainFailures(failures, control, differences)}${excerpt(output)}`);
+  error.hasFenceAdvice = control.failures >= failures && control.blocked.length > 0;
+  return error;
+}
+
+/** Says who is at fault for `failures`, and what to do. */
+function explainFailures(failures: number, control: ControlRun, differences: string): string {
   if (control.failures < failures) {
     const result = control.failures === 0 ? 'the tests pass' : `the tests end with ${countWithNoun(control.failures, 'failure')}`;
     return `The lab ${differences}. Without that, ${result}, so the lab is the likely cause. Name other test files, and report this as a bug in Netsplit.`;

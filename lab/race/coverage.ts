@@ -1,6 +1,7 @@
 /** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
 
-import { nothingJudgedMessage } from '../../core/lab/race-reasons';
+import { isFor, option } from '../../core/lab/advice';
+import { firstLineOf, nothingJudgedMessage } from '../../core/lab/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import type { Coverage, ScenarioResult, WriteCoverage } from './result';
 import type { ApplicationCode, Plan, WriteGroup } from './scenario';
@@ -51,7 +52,8 @@ function writeCoverageOf(groups: readonly WriteGroup[], results: readonly Scenar
     if (own.some(isJudged)) return [];
     if (own.some(({ status }) => status === 'not-run')) return [{ ...group, reason: 'not-run' }];
     if (own.length < scenarios.length) return [{ ...group, reason: 'other-shard' }];
-    return [{ ...group, reason: 'skipped', detail: own[0]?.reason?.split('\n')[0] ?? '' }];
+    const { reason = '', reasonForAnyCall: shared } = own[0] ?? {};
+    return [{ ...group, reason: 'skipped', detail: firstLineOf(reason), ...(shared && { detailForAnyCall: firstLineOf(shared) }) }];
   });
   // A LiveView whose events are listed by name needs no entry for `handle_event/3` as a whole.
   const views = new Set(rest.flatMap(({ name, event }) => (event === undefined ? [] : [name])));
@@ -86,7 +88,7 @@ function mergeWriteGroups(groups: readonly WriteGroup[]): readonly WriteGroup[] 
   return [...byKey].sort(([x, a], [y, b]) => b.statements - a.statements || (x < y ? -1 : 1)).map(([, group]) => group);
 }
 
-const nameCallsAdvice = 'Name the calls with --call, or in a race file.';
+const nameCallsAdvice = (): string => `Name the calls ${isFor('editor') ? '' : `with ${option('call')}, or `}in a race file.`;
 
 /**
  * Returns why the run checked too little to count as a pass, or undefined. Also undefined if the run has its own reason not to pass: a
@@ -121,11 +123,11 @@ function whyUnchecked(
   if (hidden.length > 0 && countStatements(hidden) >= planned - skipped)
     return (
       `the application writes mostly through ${joinWithAnd(libraries)}, whose calls are not raced (${countWithNoun(countStatements(hidden), 'write')} to the ` +
-      `application's tables). A race there would go unnoticed. ${nameCallsAdvice}`
+      `application's tables). A race there would go unnoticed. ${nameCallsAdvice()}`
     );
   if (results.length === 0 && plan.change && plan.change.selectsAll === undefined) return undefined;
   if (results.length === 0)
-    return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice}`;
+    return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice()}`;
   if (judged.length === 0) return nothingJudgedMessage(results);
   return functions.length > 0 || mayRunMacros ? undefined : noOwnCodeReason;
 }

@@ -1,4 +1,5 @@
 /** Builds the report for a confirmed crash-and-retry failure: rule, message, location and steps. */
+
 import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
 import type { Place } from '../history/place';
 import type { Frame, Step } from '../history/race';
@@ -14,6 +15,7 @@ import { raceFileFields, shownStep } from './failure';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Call, Scenario } from './scenario';
 import { isOperation } from './search';
+import { withSentences, wordingOf } from './wording';
 
 type RedactSecrets = (text: string) => string;
 
@@ -27,11 +29,12 @@ export function describeCrash(damaged: RetryFailure, harm: RatedDamage, scenario
   const fallback = scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
   const place = placeOf(blame.frame) ?? fallback;
   const write = placeOf(blame.durable?.step.stack.find(({ own }) => own)) ?? place;
+  const headline = `${problemText(calls.a, damaged, damage, blame, hide)}: ${consequenceText(damaged, damage, hide)}`;
   return {
     rule: `race-${damage.fault}`,
     severity,
     kind: 'state',
-    message: `${problemText(calls.a, damaged, damage, blame, hide)}: ${consequenceText(damaged, damage, hide)}. ${crashAdvice(damaged, harm, blame)}`,
+    ...withSentences(wordingOf(headline), ...[crashAdvice(damaged, harm, blame)].flat()),
     place,
     ...((write.path !== place.path || write.line !== place.line) && { write }),
     nodes: run.nodes,
@@ -132,7 +135,7 @@ function crashAdvice(
   { run }: RetryFailure,
   { damage: { fault, table = '', total, changes }, resumedBy }: RatedDamage,
   { durable, missed }: Blame,
-): string {
+): string | string[] {
   if (resumedBy) return `This is a bug unless something resumes the work through \`${effectNameOf(resumedBy)}\`.`;
   const kind = effectKindOf(table);
   if (fault === 'half-done') {
@@ -143,8 +146,8 @@ function crashAdvice(
   if (total) return 'Make both writes one transaction.';
   if (kind === 'provider') return 'Pass an idempotency key that is the same in the retry.';
   if (kind === 'mail' && run.jobs?.a) return 'Only an idempotency key at the mail provider prevents that.';
-  if (kind === 'mail')
-    return `${durable?.isBeforeCommit ? 'The first mail tells of a transaction that was rolled back. ' : ''}Send it from a job that is inserted in the transaction.`;
+  const useJob = 'Send it from a job that is inserted in the transaction.';
+  if (kind === 'mail') return durable?.isBeforeCommit ? ['The first mail tells of a transaction that was rolled back.', useJob] : useJob;
   if (run.diedAfter !== undefined) return 'Do the work and record it in one transaction.';
   if (kind === 'job') return 'Make that job `unique`.';
   if (changes.every(isValueChange)) return 'Record the work in the same transaction, and skip what is recorded.';

@@ -3,6 +3,7 @@
  * replay confirms.
  */
 
+import { option } from '../../core/lab/advice';
 import { exceptionRemark } from '../../core/lab/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { effectKindOf, effectNoun } from '../history/effects';
@@ -14,7 +15,7 @@ import { createSecretMasker } from '../oracles/race/secrets';
 import { describeCrash } from './crash-failure';
 import { evidenceOfCrash } from './evidence';
 import type { RaceFailure, ScenarioResult } from './result';
-import { type Runner, ScenarioError, type Stage } from './runner';
+import { CallError, type Runner, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { Trials } from './trials';
 
@@ -121,8 +122,7 @@ export class CrashChecker {
     }
     if (worst && worst.failure.severity !== 'info') return;
     stage.checkCompared();
-    if (this.#points === 0 && scenario.optional)
-      throw new ScenarioError(`${stage.names.a} has no point at which it can be killed and retried.`);
+    if (this.#points === 0 && scenario.optional) throw new CallError(stage.names.a, `has no point at which it can be killed and retried.`);
   }
 
   /**
@@ -151,7 +151,7 @@ export class CrashChecker {
       trials.add([once, other, twice]);
       if (new Set(shapes).size === 1) return { trials, once, twice };
     }
-    throw new ScenarioError(`${stage.names.a} takes different steps each time, so a retry cannot be compared with a whole run.`);
+    throw new CallError(stage.names.a, `takes different steps each time, so a retry cannot be compared with a whole run.`);
   }
 
   /**
@@ -162,16 +162,18 @@ export class CrashChecker {
     const { crashes, optional } = this.scenario;
     if (crashes === 'also') return undefined;
     const [name, answer] = [stage.names.a, once.answers.a];
-    const advice = optional ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
+    const advice = optional ? `It does not replay outside its test; race it with ${option('call')}.` : 'Fix it or the setup.';
     if (answer && 'raised' in answer)
-      throw new ScenarioError(
-        `${name} raises${optional ? exceptionRemark(answer) : ''}. ${advice}\n\n    ${createSecretMasker([once])(answer.message)}`,
+      throw new CallError(
+        name,
+        `raises${optional ? exceptionRemark(answer) : ''}. ${advice}\n\n    ${createSecretMasker([once])(answer.message)}`,
       );
     if (durableSteps(once.steps).length === 0)
-      throw new ScenarioError(
-        `${name} changes no row and has no effect, so there is nothing to crash. ${optional ? advice : 'Use a setup in which it does its work.'}`,
+      throw new CallError(
+        name,
+        `changes no row and has no effect, so there is nothing to crash. ${optional ? advice : 'Use a setup in which it does its work.'}`,
       );
-    if (optional) throw new ScenarioError(`${name} has one durable step, so there is nothing to crash.`);
+    if (optional) throw new CallError(name, `has one durable step, so there is nothing to crash.`);
     stage.checkCompared();
     return undefined;
   }

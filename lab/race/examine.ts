@@ -1,5 +1,6 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
 
+import { option } from '../../core/lab/advice';
 import { exceptionRemark } from '../../core/lab/race-reasons';
 import type { NodeCount, Run, Step, Term } from '../history/race';
 import { classOf, isError } from '../history/result';
@@ -12,9 +13,9 @@ import type { FailedVerdict, FailureKind } from '../oracles/race/verdict';
 import { acceptedFailuresFor, isAccepted, isDoubleSuccessJudged, isHarmlessFailure } from './accepted';
 import { findEarlyRead } from './early-read';
 import { evidenceOfRace } from './evidence';
-import { describeFailure, describeTie, describeUnclearDoubleSuccess, withLocalStateCause } from './failure';
+import { describeFailure, describeTie, describeUnclearDoubleSuccess, isWorseFailure, withLocalStateCause } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
-import { ScenarioError, type Stage } from './runner';
+import { CallError, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { isInMemory, isMirrored, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from './search';
 import { describeEarlyRead, describeLockLeak } from './single-call-failure';
@@ -120,14 +121,14 @@ export class Examination {
       this.#trials.doubt ??= 'most schedules could not be followed: the calls take different steps each time';
     if (!sharesState(this.#trials.history.runs))
       throw new NoSharedStateError(
-        'the two calls share no state that Netsplit can pause. Race calls that use the same table, process or cache; if the state is in a dependency, add --pause-in NAME.',
+        `the two calls share no state that Netsplit can pause. Race calls that use the same table, process or cache; if the state is in a dependency, add ${option('pause-in', 'NAME')}.`,
       );
     // Reject the setup only if the failing calls also write nothing. A call that counts failed logins returns an error, yet is worth
     // racing.
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
     if (serial.every((run) => firstCallReturnsError(run) && !run.steps.some(mayWrite)))
       throw new NoSharedStateError(
-        `both calls return an error even when they run first. ${this.scenario.a.kind === 'recorded' ? 'They may need something that is not recorded; race them with --call.' : 'Use a setup in which they succeed.'}`,
+        `both calls return an error even when they run first. ${this.scenario.a.kind === 'recorded' ? `They may need something that is not recorded; race them with ${option('call')}.` : 'Use a setup in which they succeed.'}`,
       );
   }
 
@@ -226,7 +227,7 @@ export class Examination {
       for (const [index, schedule] of level.entries()) {
         if (this.#schedules >= this.limits.schedules)
           throw new ScenarioError(
-            `the calls have more than ${this.limits.schedules} schedules. Race smaller calls, or raise --max-schedules.`,
+            `the calls have more than ${this.limits.schedules} schedules. Race smaller calls, or raise ${option('max-schedules')}.`,
           );
         this.queued = level.length - index;
         const run = await this.#trials.run({ nodes, prefix: schedule.prefix });
@@ -236,7 +237,8 @@ export class Examination {
         await this.#consider(run);
         // Stop looking for a worse failure after a hang, since each hang costs a timeout. Also stop after a wrong state if there is no
         // database, since states are ranked by their rows.
-        if (this.#worst?.kind === 'hangs' || (this.#worst?.kind === 'state' && !this.stage.hasDatabase)) return;
+        const kind = this.#worst?.reported.severity === 'error' && this.#worst.kind;
+        if (kind === 'hangs' || (kind === 'state' && !this.stage.hasDatabase)) return;
       }
       switches++;
       level = next;
@@ -260,11 +262,11 @@ export class Examination {
     if (verdict.status === 'fail' && verdict.isOnlySubject)
       return this.#note(describeFailure('schedule', verdict, this.scenario, this.stage.names));
     if (verdict.status === 'fail') this.#noteUnclear(verdict);
-    const isWorse = ({ harm }: FailedVerdict) => harm > (this.#worst?.harm ?? 0);
+    const isWorse = (failed: FailedVerdict) => !this.#worst || isWorseFailure(failed, this.#worst, this.scenario);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
     if (verdict.status === 'fail' && isHarmlessFailure(this.scenario, verdict) && (this.#worst || this.#excused)) return;
     const confirmed = await this.#trials.sparingRestarts(
-      () => this.#trials.confirm(run, this.#worst?.harm ?? 0),
+      () => this.#trials.confirm(run, isWorse),
       (failed) => !failed.isOnlySubject && !isAccepted(this.scenario, failed) && !isHarmlessFailure(this.scenario, failed),
     );
     if (confirmed && isHarmlessFailure(this.scenario, confirmed)) {
@@ -320,7 +322,7 @@ function returnShapesOf(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> 
 
 /** Throws if a call or `observe` raises or hangs in every serial order. */
 function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded: boolean): void {
-  const advice = isRecorded ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
+  const advice = isRecorded ? `It does not replay outside its test; race it with ${option('call')}.` : 'Fix it or the setup.';
   const parts = [
     ...sides.map((side) => [names[side], serial.flatMap(({ answers }) => answers[side] ?? [])] as const),
     ['`observe`', serial.flatMap(({ observed }) => observed)] as const,
@@ -328,10 +330,11 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
   for (const [name, answers] of parts) {
     const [first] = answers;
     if (!first || answers.some((answer) => 'value' in answer)) continue;
-    throw new ScenarioError(
+    throw new CallError(
+      name,
       'raised' in first
-        ? `${name} raises in every serial order${isRecorded ? exceptionRemark(first) : ''}. ${advice}\n\n    ${createSecretMasker(serial)(first.message)}`
-        : `${name} does not return.`,
+        ? `raises in every serial order${isRecorded ? exceptionRemark(first) : ''}. ${advice}\n\n    ${createSecretMasker(serial)(first.message)}`
+        : 'does not return.',
     );
   }
 }

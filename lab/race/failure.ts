@@ -5,7 +5,7 @@ import { truncateLine } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
 import { involvesTable } from '../oracles/race/durable';
-import { hasWrongAmount, type OrderingTie } from '../oracles/race/harm';
+import { harmWeights, hasWrongAmount, type OrderingTie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
 import { createSecretMasker, holdsSecretOf, maskSource, secretPlaceholder, secretsOf } from '../oracles/race/secrets';
 import type { FailedVerdict } from '../oracles/race/verdict';
@@ -31,6 +31,7 @@ import type { Scenario } from './scenario';
 import { isOperation } from './search';
 import { withStandIns } from './stand-ins';
 import { isNamedForSpending } from './two-successes';
+import { type Wording, withSentences, wordingOf } from './wording';
 
 type CallNames = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
@@ -48,12 +49,10 @@ export function describeFailure(
 ): RaceFailure {
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = commonFailureFields(oracle, failed, scenario, names);
-  const { message, ...problem } =
-    oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, qualifyCallNames(evidence.calls, scenario));
+  const problem = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, qualifyCallNames(evidence.calls, scenario));
   const failure = {
     ...problem,
     ...(isOnlyExtraMail(failed, scenario) && { severity: 'warning' as const }),
-    message: message + cause,
     rank: -harm,
     ...(hasWrongAmount(harm) && { differsInAmount: true as const }),
     ...((names.a !== names.b || scenario.a.text !== scenario.b.text) && { callsDiffer: true as const }),
@@ -64,12 +63,20 @@ export function describeFailure(
     ...raceFileFields(scenario, evidence.calls, run, acceptedFailuresFor(accepted, kind)),
   };
   if (failed.excuse && isHarmlessFailure(scenario, failed))
-    return downgradeToInfo({ ...failure, message, ...(failed.isOnlyLog && { isOnlyLog: true }) }, harmlessReasonTexts[failed.excuse]);
+    return downgradeToInfo({ ...failure, ...(failed.isOnlyLog && { isOnlyLog: true }) }, harmlessReasonTexts[failed.excuse]);
   if (differsOnlyInLog(failed, scenario))
-    return { ...failure, message: `${message} Only a log of the step differs.${cause}`, rank: logRank, isOnlyLog: true };
+    return { ...withSentences(failure, 'Only a log of the step differs.', ...cause), rank: logRank, isOnlyLog: true };
   return failed.isOnlySubject
-    ? downgradeToInfo({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.')
-    : failure;
+    ? downgradeToInfo(failure, 'Each recipient gets as many mails as in a serial order.')
+    : withSentences(failure, ...cause);
+}
+
+/** Whether `failed` should be reported in place of `other`, from another schedule: an error goes before a warning, whatever their harm. */
+export function isWorseFailure(failed: FailedVerdict, other: FailedVerdict, scenario: Scenario): boolean {
+  const isError = (each: FailedVerdict) =>
+    scheduleProblem(each, { a: 'a', b: 'b' }).severity === 'error' && !isOnlyExtraMail(each, scenario);
+  const harmOf = (each: FailedVerdict) => (differsOnlyInLog(each, scenario) ? harmWeights.cosmetic : each.harm);
+  return (Number(isError(failed)) - Number(isError(other)) || harmOf(failed) - harmOf(other)) > 0;
 }
 
 /** After every other failure, but before information. */
@@ -106,7 +113,7 @@ export function withoutRaceFile(failure: RaceFailure): RaceFailure {
 
 /** Downgrades a failure to `info`, and drops its race file because the scenario passes. */
 function downgradeToInfo(failure: RaceFailure, why: string): RaceFailure {
-  return { ...withoutRaceFile(failure), severity: 'info', rank: 0, message: `${failure.message} ${why}` };
+  return { ...withSentences(withoutRaceFile(failure), why), severity: 'info', rank: 0 };
 }
 
 export const downgradeIfUnlikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
@@ -149,10 +156,11 @@ export function describeTie(
   names: CallNames,
 ): RaceFailure {
   const { cause, ...evidence } = commonFailureFields('schedule', failed, scenario, names);
+  const what = `two \`${table}\` rows get \`${column}\` ${value}, so their order is undefined`;
   return {
     rule: 'race-ordering-tie',
     severity: 'info',
-    message: `${racesWithText(evidence.calls)}: two \`${table}\` rows get \`${column}\` ${value}, so their order is undefined.${cause}`,
+    ...withSentences(raceWording(evidence.calls, what), ...cause),
     rank: 0,
     ...evidence,
     differences: failed.differences.filter((line) => line.startsWith(`${table}.${column}`)),
@@ -162,11 +170,10 @@ export function describeTie(
 /** Reports as `info` that both calls succeed when the harm is unknown. There is no race file, because the scenario passes. */
 export function describeUnclearDoubleSuccess(failed: FailedVerdict, scenario: Scenario, names: CallNames): RaceFailure {
   const { cause, ...evidence } = commonFailureFields('schedule', failed, scenario, names);
-  const { rule, message } = scheduleProblem(failed, evidence.calls);
+  const doubt = 'The rows are as after one call, so this is a bug only if a success grants something, such as a payout or an entry.';
   return {
-    rule,
+    ...withSentences(scheduleProblem(failed, evidence.calls), doubt, ...cause),
     severity: 'info',
-    message: `${message} The rows are as after one call, so this is a bug only if a success grants something, such as a payout or an entry.${cause}`,
     rank: 0,
     ...evidence,
     differences: failed.differences,
@@ -194,7 +201,7 @@ function commonFailureFields(
     kind,
     place,
     ...((place.path !== write.path || place.line !== write.line) && { write }),
-    cause: stale && cause ? ` ${causeText(stale, cause, steps, isRecorded)}` : '',
+    cause: stale && cause ? [causeText(stale, cause, steps, isRecorded)] : [],
     nodes: run.nodes,
     calls: { a: maskSource(names.a), b: maskSource(names.b) },
     steps: steps.map(shownStep),
@@ -232,16 +239,17 @@ function causeText(
   return `This ${isAshAction(frame.function) && !argument.field ? 'action' : 'line'} uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
 }
 
-type FailureHeadline = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;
+type FailureHeadline = Pick<RaceFailure, 'rule' | 'severity'> & Wording;
 
-const racesWithText = ({ a, b }: CallNames): string => `${a} races with ${a === b ? 'itself' : b}`;
+const raceWording = ({ a, b }: CallNames, what: string, brief = what): Wording =>
+  wordingOf(`${a} races with ${a === b ? 'itself' : b}: ${what}`, `${a} ${a === b ? 'twice' : `with ${b}`}: ${brief}`);
 
 function nodesProblem({ a, b }: CallNames): FailureHeadline {
   const subject = a === b ? `${a} behaves` : `${a} and ${b} behave`;
   return {
     rule: 'race-nodes-differ',
     severity: 'error',
-    message: `${subject} differently on two nodes than on one, even without an overlap.`,
+    ...wordingOf(`${subject} differently on two nodes than on one, even without an overlap`),
   };
 }
 
@@ -250,26 +258,26 @@ export function withLocalStateCause(failure: RaceFailure, { steps, culprit, tabl
   const frame = culprit.stack.find(({ own }) => own);
   const names = tables.map((table) => `\`${table}\``).join(' and ');
   return {
-    ...failure,
+    ...(names ? withSentences(failure, `Both calls use ${names}, of which each node has its own copy.`) : failure),
     ...(frame && { place: placeOf(frame), formerPlace: failure.place }),
-    message: names ? `${failure.message} Both calls use ${names}, of which each node has its own copy.` : failure.message,
     steps: steps.map(shownStep),
   };
 }
 
-function scheduleProblem({ kind, bothSucceed, effect, run }: FailedVerdict, names: CallNames): FailureHeadline {
-  const problem = (rule: string, severity: FailureHeadline['severity'], what: string): FailureHeadline => ({
+function scheduleProblem({ kind, bothSucceed, effect, briefEffect, run }: FailedVerdict, names: CallNames): FailureHeadline {
+  const problem = (rule: string, severity: FailureHeadline['severity'], what: string, brief?: string): FailureHeadline => ({
     rule,
     severity,
-    message: `${racesWithText(names)}: ${what}.`,
+    ...raceWording(names, what, brief),
   });
   if (bothSucceed)
     return problem(
       'race-not-serializable',
       'error',
       `both calls succeed, but in any serial order one is refused${effect ? `; ${effect}` : ''}`,
+      `both succeed${briefEffect ? `; ${briefEffect}` : ''}`,
     );
-  if (effect) return problem('race-not-serializable', 'error', effect);
+  if (effect) return problem('race-not-serializable', 'error', effect, briefEffect);
   if (kind === 'hangs') return problem('race-call-fails', 'error', 'a call never returns, but in any serial order both do');
   if (kind === 'answers') return problem('race-not-serializable', 'warning', 'no serial order gives these answers');
   const [name] = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [answer.raised] : []));

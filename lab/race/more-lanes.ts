@@ -35,7 +35,8 @@ export async function addLanes(
     openLane(twin, dependencies).then(
       (opened) => lanes.add(opened),
       (error: Error) => {
-        if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`);
+        if (!lab.signal.aborted)
+          progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`, 'notice');
         return twin.haltNodes();
       },
     );

@@ -1,4 +1,5 @@
 /** Adds a run's external effects, such as mail and jobs, to its rows as pseudo-tables. See lab/history/effects.ts. */
+import { option } from '../../core/lab/advice';
 import { effectTable } from '../history/effects';
 import type { Rows, Step } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -47,6 +48,6 @@ export function missingStubMessage([name = '']: readonly string[], { a }: Scenar
   const isRequest = name.includes(' ');
   const call = `a call ${isRequest ? 'requests' : 'uses the mock'} ${name}`;
   if (a.kind === 'recorded')
-    return `${call}, for which its test gave no answer that can be replayed. Race it with --call, and stub that in --setup.`;
+    return `${call}, for which its test gave no answer that can be replayed. Race it with ${option('call')}, and stub that in ${option('setup')}.`;
   return `${call}, which has no stub. Add one to the setup with ${isRequest ? 'Req.Test.stub' : 'Mox.stub'}.`;
 }

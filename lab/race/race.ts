@@ -1,9 +1,12 @@
 /** `netsplit race`: plans the scenarios, starts the nodes, and examines them. Start here. */
+
 import path from 'node:path';
+import { isFor, option } from '../../core/lab/advice';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
+import type { Progress } from '../nodes/run';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
 import { coverageOf, macroCodeNote, noOwnCodeReason, remainingUnexercised } from './coverage';
@@ -31,7 +34,7 @@ export interface Planner {
     readonly lab: Lab;
     node(): Promise<LabNode>;
     warmUp(): void;
-    progress(message: string): void;
+    readonly progress: Progress;
     status?: LabOptions['status'];
   }): Promise<Plan>;
   readonly runsTests?: boolean;
@@ -101,7 +104,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       .map((scenario) => withOptions(scenario, options));
     const isOneNode = lab.database?.isEmbedded ?? false;
     if (isOneNode && scenarios.some(({ nodes }) => nodes?.includes(1) === false))
-      throw new LabError('a SQLite database belongs to one node. Remove --nodes 2, or `nodes 2` from the race.');
+      throw new LabError(
+        `a SQLite database belongs to one node. Remove ${isFor('editor') ? '' : `${option('nodes', 2)}, or `}\`nodes 2\` from the race.`,
+      );
     if (isOneNode) scenarios = scenarios.map((scenario) => ({ ...scenario, nodes: [1] }));
     const hasDerived = scenarios.some(({ derived }) => derived);
     if (!hasDerived) {
@@ -194,7 +199,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
 }
 
 function fenceNotice({ runsTests }: Planner, { offline, toFix }: RaceOptions): string | undefined {
-  return offline && (runsTests || toFix) ? '--offline restricts only the races. Your tests get the default fence.' : undefined;
+  return offline && (runsTests || toFix) ? `${option('offline')} restricts only the races. Your tests get the default fence.` : undefined;
 }
 
 function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {
@@ -239,7 +244,9 @@ const databaseLibraries = ['db_connection', 'postgrex', 'exqlite', 'ecto', 'ecto
 function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): readonly string[] {
   return [...names].map((name) => {
     if (databaseLibraries.includes(name))
-      throw new LabError(`SQL statements are always paused. Remove \`${name}\` from --pause-in or pause_in.`);
+      throw new LabError(
+        `SQL statements are always paused. Remove \`${name}\` from ${isFor('editor') ? 'the setting `netsplit.race.pauseIn`' : option('pause-in')} or pause_in.`,
+      );
     const ebin = project.dependencies.find((directory) => path.basename(path.dirname(directory)) === name);
     if (!ebin) throw new LabError(`the project has no dependency \`${name}\` to pause in. Use a name that \`mix deps\` lists.`);
     return ebin;

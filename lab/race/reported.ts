@@ -5,6 +5,7 @@ import type { Severity } from '../../core/lint/rule';
 import type { Place } from '../history/place';
 import type { NodeCount, Run, Side } from '../history/race';
 import type { FailureKind } from './scenario';
+import type { Wording } from './wording';
 
 export interface ShownStep {
   readonly side: Side;
@@ -35,11 +36,10 @@ export interface Conflicts {
   readonly staleRow?: { readonly update: Place; readonly columns: readonly string[]; readonly isArgument: boolean };
 }
 
-export interface RaceFailure {
+export interface RaceFailure extends Wording {
   readonly rule: string;
   readonly severity: Severity;
   readonly kind: FailureKind;
-  readonly message: string;
   /**
    * The line to report. For an interleaving, this is the stale read or its use, or else the write. Other failures point at the step before
    * the crash, the leaked lock, or the message sent before a commit.

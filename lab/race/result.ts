@@ -1,4 +1,5 @@
 /** Types for the results of `netsplit race`: plain data for the reports and the editor. */
+import type { RunProgress } from '../../core/lab/progress';
 import type { NodeCount, Side } from '../history/race';
 import type { Fix } from './proof/edit';
 import type { RaceFailure } from './reported';
@@ -13,6 +14,8 @@ export interface ScenarioResult {
   readonly status: Status;
   /** Why the scenario was skipped, was inconclusive or did not run. */
   readonly reason?: string;
+  /** `reason` without the name of the function that it begins with. Not included in reports. */
+  readonly reasonForAnyCall?: string;
   readonly failures: readonly RaceFailure[];
   /** The kinds of failure that occurred but that the scenario accepts. */
   readonly accepted: readonly FailureKind[];
@@ -45,17 +48,8 @@ export type RaceEvent =
   /** Sent again, with all scenarios so far, if derived pairs are added in the time that the others have left. */
   | { readonly type: 'planned'; readonly root: string; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly scenario: Scenario }
-  /**
-   * Sent before each run of the calls. `schedules` counts this scenario's runs so far, and `remainingMs` estimates the time left for all
-   * scenarios.
-   */
-  | {
-      readonly type: 'progress';
-      readonly finished: number;
-      readonly total: number;
-      readonly schedules: number;
-      readonly remainingMs: number;
-    }
+  /** Sent before each run of the calls. */
+  | RunProgress
   | {
       readonly type: 'finished';
       readonly result: ScenarioResult;

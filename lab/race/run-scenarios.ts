@@ -1,4 +1,5 @@
 /** Examines the scenarios of a run within its time budget, and reports the progress. */
+import { option } from '../../core/lab/advice';
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
@@ -10,7 +11,7 @@ import { downgradeIfUnlikely } from './failure';
 import { withFormattedFiles } from './formatted';
 import type { Lanes } from './lanes';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
-import { type Runner, ScenarioError, type Stage } from './runner';
+import { CallError, type Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { withStandInsTried } from './stand-in-trial';
 
@@ -52,7 +53,7 @@ export async function runScenarios(
     let crashes: CrashChecker | undefined;
     let runs = 0;
     const met: BlockedAccess[] = [];
-    const result = (status: Status, reason?: string): ScenarioResult => {
+    const result = (status: Status, reason?: string, reasonForAnyCall?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
       const summary = { ...found, failures: found.failures.map((failure) => downgradeIfUnlikely(failure, scenario)) };
@@ -68,7 +69,11 @@ export async function runScenarios(
         };
       }
       const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
-      const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
+      const why = {
+        ...(reason !== undefined && { reason: mask(reason) }),
+        ...(reasonForAnyCall && { reasonForAnyCall: mask(reasonForAnyCall) }),
+      };
+      const outcome = isFailed ? { status: 'failed' as const } : { status, ...why };
       return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
     };
     const beforeRun = (): void => {
@@ -95,12 +100,15 @@ export async function runScenarios(
       await examination?.run();
       await crashes?.run(loaded, stage);
       const doubt = examination?.doubt ?? crashes?.doubt;
-      return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
+      return doubt
+        ? result(undecided, `unstable: ${doubt}. Leave out what varies with ${option('ignore')} or in \`observe\`.`)
+        : result('passed');
     } catch (error) {
       const asked = stopOf(error, signal);
       // Running out of time must not overwrite an error from a parallel scenario.
       if (asked?.why === 'time-budget') stop ??= asked;
       else if (asked) stop = asked;
+      else if (error instanceof CallError) return result(undecided, error.message, error.reasonForAnyCall);
       else if (error instanceof ScenarioError)
         return result(error instanceof NoSharedStateError && scenario.isOfList ? 'skipped' : undecided, error.message);
       else if (error instanceof LabError && durations.length > 0) stop = { why: 'error', message: error.message };

@@ -1,7 +1,10 @@
 /**
  * Runs single schedules of a scenario on the lab's nodes. Before each one, restores the database and, if needed, restarts the application.
  */
+
 import path from 'node:path';
+import { isFor, option } from '../../core/lab/advice';
+import { reasonAbout } from '../../core/lab/race-reasons';
 import { truncateLine } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
@@ -20,6 +23,17 @@ import { TableStateReader } from './tables';
 
 /** An error that prevents judging one scenario. The run continues with the others. */
 export class ScenarioError extends LabError {}
+
+/** A `ScenarioError` about one call. `predicate` follows the call's name. */
+export class CallError extends ScenarioError {
+  readonly reasonForAnyCall: string;
+
+  constructor(call: string, predicate: string) {
+    const { reason, reasonForAnyCall } = reasonAbout(call, predicate);
+    super(reason);
+    this.reasonForAnyCall = reasonForAnyCall;
+  }
+}
 
 export interface UninstrumentedModule {
   readonly module: string;
@@ -321,7 +335,7 @@ export class Runner {
       // Force a restart: processes that are still running may hold locks and connections.
       if (done.ending !== 'returned') this.#running = 0;
       if (done.ending === 'too_many_steps')
-        throw new ScenarioError(`the calls take more than ${limits.steps} steps. Race smaller calls, or raise --max-steps.`);
+        throw new ScenarioError(`the calls take more than ${limits.steps} steps. Race smaller calls, or raise ${option('max-steps')}.`);
       const isComplete = done.ending === 'returned';
       if (serial && isComplete && crashAfter === null) {
         // Reading a setting is a step once a call is known to write it, so this run may lack steps. Repeat it once: keys may be random.
@@ -371,7 +385,7 @@ export class Runner {
         if (!scenario.ignore?.includes(name))
           throw new ScenarioError(
             `the calls write to ${name}, a ${kind}, which the lab neither compares nor restores. ` +
-              `If its rows do not matter, add \`ignore ["${name}"]\` to the race. On the command line, pass --ignore ${name}.`,
+              `If its rows do not matter, add \`ignore ["${name}"]\` to the race. ${isFor('editor') ? `For all races, use \`${name}\` in the setting \`netsplit.race.ignore\`` : `${isFor('terminal') ? 'On the command line,' : 'Or'} pass ${option('ignore', name)}`}.`,
           );
     };
 
@@ -462,7 +476,7 @@ export class Runner {
 
 function assertWithinRowLimit(rows: Rows, limits: Limits): void {
   if (Object.values(rows).reduce((sum, { length }) => sum + length, 0) > limits.rows)
-    throw new ScenarioError(`the database has more than ${limits.rows} rows. Use a smaller setup, or raise --max-rows.`);
+    throw new ScenarioError(`the database has more than ${limits.rows} rows. Use a smaller setup, or raise ${option('max-rows')}.`);
 }
 
 function callDisplayName(call: Call, compiled: string | null | undefined): string {

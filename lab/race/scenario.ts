@@ -195,6 +195,8 @@ export interface WriteGroup {
   readonly caller?: string;
   /** If `reason` is `skipped`: the first line of the reason that the scenario was skipped. */
   readonly detail?: string;
+  /** `detail` without the name of the function that it begins with. Not included in reports. */
+  readonly detailForAnyCall?: string;
   /** The name of a LiveView event that writes on the strength of what its page read earlier. */
   readonly event?: string;
   /** The application's function: `Shop.buy/2`. */

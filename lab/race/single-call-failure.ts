@@ -1,4 +1,5 @@
 /** Describes the failures that one call causes by itself: a leaked session lock, and a reload before the commit. */
+
 import type { Frame, Run } from '../history/race';
 import { harmWeights } from '../oracles/race/harm';
 import type { LockLeak } from '../oracles/race/left-lock';
@@ -10,6 +11,7 @@ import type { RaceFailure } from './reported';
 import type { Stage } from './runner';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
+import { wordingOf } from './wording';
 
 export function describeLockLeak({ side, stack, waiter }: LockLeak, run: Run, scenario: Scenario, { names }: Stage): RaceFailure {
   const shown = runReportFields(run, stack, scenario, names);
@@ -18,7 +20,7 @@ export function describeLockLeak({ side, stack, waiter }: LockLeak, run: Run, sc
     rule: 'race-call-fails',
     severity: 'error',
     kind: 'hangs',
-    message: `${shown.calls[side]} leaves a session advisory lock on a pooled connection, so ${harm}.`,
+    ...wordingOf(`${shown.calls[side]} leaves a session advisory lock on a pooled connection, so ${harm}`),
     remedy: 'Use `pg_advisory_xact_lock` in a transaction, or lock and unlock inside one `Repo.checkout/2`, with the unlock in `after`.',
     differences: [`pg_locks: the connection of call ${side} is back in the pool and still holds the lock`],
     rank: -harmWeights.hangs,
@@ -37,11 +39,12 @@ export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names 
     .at(-1);
   const shown = runReportFields(run, [...(message?.stack ?? []), ...read.stack], scenario, names, accepted);
   const reader = read.process === 'Task' ? 'a Task' : read.process;
+  const rival = `${reader}, which reads \`${table}\` before the commit and keeps the old value`;
   return {
     rule: 'race-not-serializable',
     severity: 'error',
     kind: 'state',
-    message: `${shown.calls[commit.side]} races with ${reader}, which reads \`${table}\` before the commit and keeps the old value.`,
+    ...wordingOf(`${shown.calls[commit.side]} races with ${rival}`, `${shown.calls[commit.side]} with ${rival}`),
     remedy: `${message ? 'Send the message' : 'Start that work'} after the outermost transaction has returned.`,
     differences,
     rank: -harmWeights.value,

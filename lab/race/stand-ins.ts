@@ -1,6 +1,6 @@
 /** Replaces the known secrets in a race file, which is meant to be committed, with stand-ins. */
 import { maskValues } from '../../core/text/mask';
-import { secretValues, spellingsOf } from '../../core/text/mask-values';
+import { isShortSecret, secretPattern, secretValues, spellingsOf } from '../../core/text/mask-values';
 
 const notice = '# Values such as "standin1…" and "facade…1" replace secrets.';
 
@@ -12,7 +12,8 @@ function standInFor(secret: string, number: number): string {
   const isHex = /^[\da-f-]+$/i.test(secret);
   const replaced = isHex ? /[^-]/g : /[^=:\n]/g;
   const length = secret.match(replaced)?.length ?? 0;
-  const characters = [...(isHex ? `${number}`.padStart(length, 'facade0') : `standin${number}`.padEnd(length, 'x'))];
+  const name = `${'standin'.slice(0, length - `${number}`.length)}${number}`;
+  const characters = [...(isHex ? `${number}`.padStart(length, 'facade0') : name.padEnd(length, 'x'))];
   const standIn = secret.replace(replaced, () => characters.shift() ?? 'x');
   return isHex && /[A-F]/.test(secret) ? standIn.toUpperCase() : standIn;
 }
@@ -32,6 +33,7 @@ function formsOf(value: string): readonly string[] {
 function hasTraceOf(secret: string, text: string): boolean {
   const words = secret.match(/[A-Za-z\d]+/g) ?? [];
   const gap = String.raw`(?:[^A-Za-z\d]|[nrt]|[Uux][\dA-Fa-f]{2,8}){1,16}`;
+  if (words.length === 1 && isShortSecret(secret)) return false;
   return words.join('').length >= 8 && words.every((word) => text.includes(word)) && new RegExp(words.join(gap)).test(text);
 }
 
@@ -42,7 +44,7 @@ export function withStandIns(text: string): string | undefined {
   const firstAt = (secret: string) =>
     Math.min(
       ...formsOf(secret)
-        .map((form) => text.indexOf(form))
+        .map((form) => text.search(secretPattern(form)))
         .filter((at) => at >= 0),
     );
   const present = secrets.filter((secret) => Number.isFinite(firstAt(secret)));
@@ -50,7 +52,7 @@ export function withStandIns(text: string): string | undefined {
   let replaced = text;
   for (const secret of present) {
     const standIns = formsOf(standInFor(secret, inOrder.indexOf(secret) + 1));
-    for (const [index, form] of formsOf(secret).entries()) replaced = replaced.replaceAll(form, () => standIns[index] ?? '');
+    for (const [index, form] of formsOf(secret).entries()) replaced = replaced.replace(secretPattern(form), () => standIns[index] ?? '');
   }
   if (maskValues(replaced) !== replaced || secrets.some((secret) => hasTraceOf(secret, replaced))) return undefined;
   return replaced === text ? text : replaced.replace('\n\n', `\n\n${notice}\n`);

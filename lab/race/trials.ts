@@ -2,6 +2,7 @@
  * Runs one scenario's schedules and keeps their history. A suspected failure is confirmed with slower `careful` runs, which may restart the
  * application and wait for timers.
  */
+import { option } from '../../core/lab/advice';
 import type { History, NodeCount, Run } from '../history/race';
 import { type LockLeak, lockLeakOf } from '../oracles/race/left-lock';
 import { nodesAgree } from '../oracles/race/nodes-agree';
@@ -9,7 +10,7 @@ import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
 import { serializable } from '../oracles/race/serializable';
 import type { FailedVerdict, Verdict } from '../oracles/race/verdict';
 import { type LocalStateCause, localStateCauseOf } from './local-state';
-import { type RunRequest, ScenarioError, type Stage } from './runner';
+import { CallError, type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { isInMemory } from './search';
 
@@ -23,13 +24,13 @@ const confirmationReplays = 3;
 const timerWaitMs = 200;
 
 /** Thrown when a run leaks a session lock. Such a run cannot be compared with others, but is a failure in itself. */
-export class LockLeakError extends ScenarioError {
+export class LockLeakError extends CallError {
   constructor(
     name: string,
     readonly leak: LockLeak,
     readonly run: Run,
   ) {
-    super(`${name} leaves a session advisory lock on a pooled connection.`);
+    super(name, `leaves a session advisory lock on a pooled connection.`);
   }
 }
 
@@ -92,8 +93,9 @@ export class Trials {
     if (leak) throw new LockLeakError(this.stage.names[leak.side], leak, run);
     const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
     if (stuck)
-      throw new ScenarioError(
-        `${this.stage.names[stuck]} did not return within ${this.limits.callMs / 1000} s, without any interleaving. Race a call that returns, or raise --call-timeout.`,
+      throw new CallError(
+        this.stage.names[stuck],
+        `did not return within ${this.limits.callMs / 1000} s, without any interleaving. Race a call that returns, or raise ${option('call-timeout')}.`,
       );
     return run;
   }
@@ -134,16 +136,16 @@ export class Trials {
   }
 
   /**
-   * Replays the schedule of a suspected failure, and returns the failure if every replay fails. Skips one that is no worse than
-   * `knownHarm`. The serial orders run both before and after the replays, so that a clock-based value that changes meanwhile is seen to
+   * Replays the schedule of a suspected failure, and returns the failure if every replay fails. Skips one that `isWorse`
+   * rejects. The serial orders run both before and after the replays, so that a clock-based value that changes meanwhile is seen to
    * vary and is masked.
    */
-  async confirm(suspect: Run, knownHarm: number): Promise<FailedVerdict | undefined> {
+  async confirm(suspect: Run, isWorse: (failed: FailedVerdict) => boolean): Promise<FailedVerdict | undefined> {
     const { nodes } = suspect;
     const earlier = await this.inOrders(nodes, serialOrders, true);
     this.add(earlier);
     const suspicion = await this.judge(suspect);
-    if (suspicion.status === 'pass' || (suspicion.status === 'fail' && suspicion.harm <= knownHarm)) return undefined;
+    if (suspicion.status === 'pass' || (suspicion.status === 'fail' && !isWorse(suspicion))) return undefined;
 
     const prefix = suspect.steps.map(({ actor }) => actor);
     const isHang = sides.some((side) => 'timeout' in (suspect.answers[side] ?? {}));

@@ -26,7 +26,8 @@ export function planCalls({ setup, calls, observe }: CommandLineCalls): Planner 
   return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
 
-export const findRaceFiles = (root: string, onMisnamed?: OnMisnamed) => findProjectScenarioFiles('race', root, onMisnamed);
+export const findRaceFiles = (root: string, children?: readonly string[], onMisnamed?: OnMisnamed) =>
+  findProjectScenarioFiles('race', root, children, onMisnamed);
 export const raceFilesIn = (directory: string, onMisnamed?: OnMisnamed) => scenarioFilesIn('race', directory, onMisnamed);
 
 export function planFiles(files: readonly FileArgument[]): Planner {

@@ -4,17 +4,24 @@
  */
 import type { Placement, Step, TestRun } from '../history/steps';
 import { type Crossing, isSubscription, mayAccessSameEntry, mustSeeRemoteWrites } from '../oracles/steps/crossings';
+import type { Failed } from '../oracles/steps/symptom';
 import { changesRows, isGet, isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
 
 export interface Attempt {
   readonly placement: Placement;
   /** The write/read pairs that the placement is expected to separate. */
   readonly crossings: readonly Crossing[];
+  /** Whether the test itself is on trial, so that the placement runs even if all its crossings have findings. */
+  readonly isSpread?: boolean;
+  /** Differences between the nodes' answers that are known to be harmless: see `noiseIn`. */
+  readonly noise?: readonly string[];
+  /** The failures of this placement on another version. A read that differed there must be compared again. */
+  readonly failures?: readonly Failed[];
 }
 
 type PartialPlacement = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
 
-const maxStepIndex = 2 ** 30;
+export const maxStepIndex = 2 ** 30;
 const maxRepeatedSteps = 4;
 
 /** Returns the step's text with ids elided, since they differ between runs. */
@@ -37,13 +44,17 @@ export function isReadOnSameSocket(store: string, run: TestRun, usage: StoreUsag
     .some((write) => reads.some((read) => read.index > write.index && visitOf(read) === visitOf(write) && mayAccessSameEntry(write, read)));
 }
 
+/** Returns the steps in which the test itself writes to a store. */
+export const setupStepsOf = ({ steps }: TestRun): readonly number[] =>
+  steps.flatMap((step, index) =>
+    step.kind === 'look' && !changesRows(step) && step.touches.some(({ does }) => does === 'write') ? index : [],
+  );
+
 export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): readonly Attempt[] {
   const accesses = usage.accessesIn(run);
   const readers = accesses.filter(mustSeeRemoteWrites);
   const changes = accesses.filter((access) => usage.isChange(access));
-  const everywhere = accesses.flatMap(({ step, does, index }) =>
-    step.kind === 'look' && does === 'write' && !changesRows(step) ? [index] : [],
-  );
+  const everywhere = setupStepsOf(run);
   const attempts = new Map<string, { placement: Placement; crossings: Crossing[] }>();
   const seen = new Set<string>();
   const add = (way: string, layout: PartialPlacement, crossing: Crossing) => {
@@ -84,8 +95,8 @@ export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): 
     const witness = isMessage ? earlier : later.find((read) => visitOf(read) !== visitOf(write));
     const repeated = reads.find((read) => mayAccessSameEntry(write, read) && repeats.reads.includes(read.index));
     if (isLocal(write)) {
-      if (next) add('cut', { onB: [visitOf(next), maxStepIndex] }, { write, read: next });
-      if (earlier && witness) add('aside', { onB: [visitOf(write), visitOf(write)] }, { write, read: witness });
+      if (next) add('cut', { onB: [[visitOf(next), maxStepIndex]] }, { write, read: next });
+      if (earlier && witness) add('aside', { onB: [[visitOf(write), visitOf(write)]] }, { write, read: witness });
       if (repeated) add('repeat', { repeats }, { write, read: repeated });
     }
     const afterwards = later.find(({ index }) => !isOpenAt(index));

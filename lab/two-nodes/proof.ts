@@ -7,7 +7,7 @@ import type { Lab } from '../lab';
 import { request } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { failedAssertion } from '../oracles/steps/assertions';
-import { differentAnswers } from '../oracles/steps/same-answers';
+import { differentAnswers, skipsComparison } from '../oracles/steps/same-answers';
 import { CallerWatch } from '../race/proof/callers';
 import { unexercisedConflictOf, verdictsOf } from '../race/proof/doubts';
 import type { ConflictProbes, Edit, Fix, RejectedEdit, WithheldEdit } from '../race/proof/edit';
@@ -17,7 +17,7 @@ import { loadEdited } from '../race/proof/workbench';
 import type { Cause } from './examine';
 import type { TestDrillOptions } from './result';
 import { runSession } from './session';
-import type { StoreSurvey } from './survey';
+import type { StoreSurvey, SurveyOptions } from './survey';
 
 const compile = request<{ directory: string; files: readonly { file: string; text: string }[] }, readonly string[]>(
   'Netsplit.Edit',
@@ -33,7 +33,7 @@ export class EditProver {
 
   constructor(
     private readonly lab: Lab,
-    private readonly options: TestDrillOptions,
+    private readonly options: TestDrillOptions & SurveyOptions,
     private readonly testFiles: readonly string[],
     private readonly before: StoreSurvey,
   ) {}
@@ -63,8 +63,10 @@ export class EditProver {
   }
 
   /** Describes the passing test runs and the conflicts that they reached, or throws a `Rejection` that says why the edit is no fix. */
-  async #prove({ trial: failed }: Cause, edit: Edit, callers: CallerWatch, probed: ConflictProbes | undefined) {
+  async #prove(cause: Cause, edit: Edit, callers: CallerWatch, probed: ConflictProbes | undefined) {
     const { lab, before } = this;
+    const failed = cause.trial;
+    const noise = before.tried.get(failed.test.id)?.reproductions.flatMap((each) => each.noise);
     const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);
     for (const { path: file, before: text } of edit.files) {
       if (!file.endsWith('.ex')) throw new Rejection(`the lab cannot try an edit of ${file}, which is no compiled module.`);
@@ -93,7 +95,8 @@ export class EditProver {
       },
       afterwards: async (run) => {
         const trial = await run(failed.test, failed.placement);
-        problem = trial.spoiled ?? (trial.placement.repeats ? differentAnswers(trial) : failedAssertion(trial))?.text;
+        problem = trial.spoiled ?? (trial.placement.repeats ? differentAnswers(trial, noise) : failedAssertion(trial))?.text;
+        if (skipsComparison(trial, cause)) problem ??= 'The test now ends before their answers are compared.';
         if (!testVm) return;
         await callers.collect(testVm);
         // Every test has run on this node alone, so it has reached all that the other node has.
@@ -101,14 +104,15 @@ export class EditProver {
       },
     });
     if (!session || session.stopped) throw new Rejection(session?.stopped?.message ?? 'no test ran.');
-    const { runs, causes, inconclusive } = session.survey;
+    const { runs, causes, inconclusive, unexplained } = session.survey;
     const passing = new Set(runs.flatMap(({ test, failure }) => (failure ? [] : [test.id])));
     const broken = before.runs.find(({ test, failure }) => !failure && !passing.has(test.id))?.test;
     if (broken) throw new Rejection(`the test at ${broken.path}:${broken.line} starts to fail.`);
     if (problem) throw new Rejection(`the nodes still differ. ${problem}`);
     const known = [...before.causes.values()].map(({ write }) => write.store);
     const left = [...causes.values()].find(({ write }) => causes.size >= known.length - this.#turn || !known.includes(write.store));
-    const other = left?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
+    const failing = [...unexplained].find(([id, { blame }]) => blame !== 'test' && !before.unexplained.has(id))?.[1];
+    const other = (left ?? failing)?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
     if (other) throw new Rejection(`the test at ${other.path}:${other.line} does not pass on two nodes.`);
     const verdict = verdictOf('this drill', passing.size, runs.filter(({ failure }) => failure).length);
     const proof = `${verdict}: the test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;

@@ -1,15 +1,17 @@
 /** The options and results of `netsplit drill --from-tests`. Types only. Secrets in the results are masked. */
 import type { Severity } from '../../core/lint/rule';
 import type { Place } from '../history/place';
-import type { ServingNode, Store, Test } from '../history/steps';
+import type { Placement, ServingNode, Store, Test } from '../history/steps';
 import type { LabOptions } from '../lab';
+import type { Blame } from '../oracles/steps/blame';
+import type { Failed } from '../oracles/steps/symptom';
 import type { Changes } from '../race/from-tests/changed/code';
 import type { Edit, Fix } from '../race/proof/edit';
 import type { Shard } from '../shard';
 import type { Stop } from '../stop';
 
 export interface TestDrillOptions extends LabOptions {
-  /** As for `mix test`, relative to `cwd`. */
+  /** As for `mix test`, relative to `cwd`. The tests of a file, unlike those of a directory, are always spread. */
   readonly testFiles: readonly string[];
   /** Whether to also restart the nodes between steps (`--scenario rolling`). */
   readonly rolling?: boolean | undefined;
@@ -51,6 +53,38 @@ export interface StoreFailure {
   readonly fix?: Fix;
 }
 
+/** A test that passes on one node and repeatedly fails on two, where no store explains that. */
+export interface UnexplainedFailure {
+  readonly blame: Blame;
+  readonly test: Test;
+  /** The error, or the failed assertion. */
+  readonly error: string;
+  /** One sentence with the error, its step and its node. */
+  readonly message: string;
+  /** Where the application raised, or else the line of the test. */
+  readonly place: Place;
+  /** The last steps up to the failure. */
+  readonly steps: readonly ShownStep[];
+  /** The formatted frames, the innermost first. */
+  readonly stack: readonly string[];
+}
+
+/** An unexplained failure in which the application's code raised or exited. */
+export interface CrashFailure extends UnexplainedFailure {
+  readonly rule: 'drill-crash-on-two-nodes';
+  readonly severity: Severity;
+  readonly store?: undefined;
+}
+
+export type TwoNodeFailure = StoreFailure | CrashFailure;
+
+/** How to make a test fail again, also on another version of the application. */
+export interface Reproduction {
+  readonly placement: Placement;
+  readonly noise: readonly string[];
+  readonly failures?: readonly Failed[];
+}
+
 /**
  * The verdict on one store. A test crosses a store if its write and read run on different nodes, or on either side of a restart.
  * - `failed`: the store caused a failure.
@@ -64,6 +98,8 @@ export interface StoreResult extends Store {
   /** A phrase that explains a `local` or `inconclusive` status, or a `not-crossed` store that a test does read. */
   readonly reason?: string;
   readonly written?: Place;
+  /** For a store that `passed`: the reads that were separated from a write. */
+  readonly crossedReads?: readonly Place[];
 }
 
 export interface TestWithReason extends Test {
@@ -75,16 +111,21 @@ export interface TestDrillReport {
   readonly root: string;
   /** Sorted by severity, worst first. */
   readonly failures: readonly StoreFailure[];
+  readonly crashes: readonly CrashFailure[];
+  /** The other failures that no store explains. Those that are not the test's own fault make the run inconclusive. */
+  readonly unexplained: readonly UnexplainedFailure[];
   readonly stores: readonly StoreResult[];
   readonly tests: {
     /** The number of tests in the single-node run. It is 0 if the `changes` option selects no test. */
     readonly ran: number;
     readonly onTwoNodes: number;
+    /** How many of those passed in every placement that ran. */
+    readonly passed: number;
     /** Tests that already fail on one node. */
-    readonly failing: readonly TestWithReason[];
-    /**
-     * Tests that cannot run on two nodes, fail there without a confirmed cause, or were skipped because similar tests were inconclusive.
-     */
+    readonly failing: readonly (TestWithReason & { readonly stack: readonly string[] })[];
+    /** The number of tests that the tag `:one_node` keeps on one node. */
+    readonly tagged: number;
+    /** Tests that cannot run on two nodes, fail there at random, or were skipped because similar tests were inconclusive. */
     readonly inconclusive: readonly TestWithReason[];
     /** The number of tests still waiting for their trials when the run stopped. */
     readonly notRun: number;

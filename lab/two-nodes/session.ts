@@ -10,10 +10,10 @@ import { resume } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { AgentError, type Vm } from '../nodes/vm';
 import { StoreUsage } from '../oracles/steps/usage';
-import { explainFailures, runControl } from '../race/control-suite';
+import { failedSuiteError, runControl } from '../race/control-suite';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { TestDrillOptions } from './result';
-import { StoreSurvey } from './survey';
+import { StoreSurvey, type SurveyOptions } from './survey';
 
 const install = request<{ directory: string }, { hasWeb: boolean; unfollowed: readonly string[] }>('Netsplit.Steps', 'install');
 const serve = request<{ home: string; temporary: string }, null>('Netsplit.Steps', 'serve');
@@ -33,6 +33,7 @@ const differences = 'intercepts the calls to stores, and runs one test at a time
 export interface SessionPlan {
   /** Returns the arguments of `mix test`, or `undefined` to run none. */
   choose(vm: Vm): Promise<readonly string[] | undefined>;
+  readonly allowsNoTests?: boolean;
   /** Loads edited code into a VM. Called for both nodes. */
   edit?(vm: Vm): Promise<unknown>;
   /** Runs after all planned trials, unless they were stopped early. */
@@ -45,7 +46,7 @@ export interface Session {
   readonly stopped?: Stop | undefined;
 }
 
-export async function runSession(lab: Lab, options: TestDrillOptions, plan: SessionPlan): Promise<Session | undefined> {
+export async function runSession(lab: Lab, options: TestDrillOptions & SurveyOptions, plan: SessionPlan): Promise<Session | undefined> {
   const runs: TestRun[] = [];
   const met: BlockedAccess[] = [];
   const fenced = <Run extends TestRun>(run: Run): Run => {
@@ -124,10 +125,12 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   if (!session) {
     // With an edit, the same tests have already run to their end without it.
     const control = plan.edit ? undefined : await runControl(lab, files, options.progress);
-    const cause = control ? ` ${explainFailures(Number.POSITIVE_INFINITY, control, differences)}` : '';
-    throw new LabError(`mix test stopped before the end of the tests.${cause}${excerpt(output)}`);
+    const problem = 'mix test stopped before the end of the tests.';
+    throw control
+      ? failedSuiteError(problem, output, Number.POSITIVE_INFINITY, control, differences)
+      : new LabError(problem + excerpt(output));
   }
-  if (runs.length === 0 && !options.changes)
+  if (runs.length === 0 && !plan.allowsNoTests)
     throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
   return session;
 }

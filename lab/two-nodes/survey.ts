@@ -1,31 +1,53 @@
-/** Reruns on two nodes the tests whose steps share a store, and gives each store a verdict. */
+/** Reruns on two nodes the tests whose steps share a store or a process, and gives each store and each of those tests a verdict. */
+import { getOrCreate } from '../../core/text/collections';
+import type { Place } from '../history/place';
 import type { Placement, Test, TestRun, Trial } from '../history/steps';
 import type { Crossing } from '../oracles/steps/crossings';
 import { isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
 import { isInShard } from '../shard';
-import { type Attempt, attemptsFor, isReadOnSameSocket, routeOf, servedStepCount } from './attempts';
-import { type Cause, examine, type Outcome } from './examine';
-import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
+import { type Attempt, isReadOnSameSocket, routeOf } from './attempts';
+import { type Cause, type Explained, examine, type Unexplained } from './examine';
+import { type PlannedTest, type PlanOptions, planOf } from './plan';
+import type { Reproduction, StoreResult, TestDrillOptions, TestWithReason } from './result';
 
 const severities = ['error', 'warning', 'info'];
 
 /** Once a pair of write and read locations has been inconclusive this many times, trials that cover only such pairs are skipped. */
 const maxInconclusiveTests = 3;
 
-type ConclusiveOutcome = Exclude<Outcome, { inconclusive: string }>;
 type RunTrial = (test: Test, placement: Placement) => Promise<Trial>;
 
 const sitePairKey = ({ write, read }: Crossing): string => `${siteOf(write)} ${siteOf(read)}`;
+
+export interface SurveyOptions extends PlanOptions, Pick<TestDrillOptions, 'onTest'> {
+  /** Whether each test needs its own verdict, also if another has already shown its stores to fail. */
+  readonly judgesEachTest?: boolean;
+}
+
+/** What the trials of one test showed. */
+export interface TestEvidence {
+  readonly causes: Cause[];
+  /** The placements in which it failed, other than by the test's own fault. */
+  readonly reproductions: Reproduction[];
+  /** Why a placement in which the test has to pass proved nothing. */
+  doubt?: string;
+}
+
+const blamesByWeight: readonly Unexplained['blame'][] = ['test', 'unknown', 'application'];
 
 export class StoreSurvey {
   /** The confirmed causes, keyed by `keyOf`. */
   readonly causes = new Map<string, Cause>();
   readonly inconclusive = new Map<string, TestWithReason>();
-  readonly tried = new Set<string>();
+  /** The worst unexplained failure of each test, by its id. */
+  readonly unexplained = new Map<string, Unexplained>();
+  /** The tests that ran on two nodes, by id. */
+  readonly tried = new Map<string, TestEvidence>();
   /** The number of tests still to run. */
   left: number;
-  readonly #plan: readonly { readonly run: TestRun; readonly attempts: readonly Attempt[] }[];
-  readonly #crossed = new Set<string>();
+  readonly #plan: readonly PlannedTest[];
+  /** The places of the reads that passed, by store name and by site. */
+  readonly #crossed = new Map<string, Map<string, Place | null | undefined>>();
   /** Why a store is inconclusive, keyed by store name. */
   readonly #doubts = new Map<string, string>();
   readonly #vain = new Map<string, number>();
@@ -33,19 +55,9 @@ export class StoreSurvey {
   constructor(
     readonly runs: readonly TestRun[],
     readonly usage: StoreUsage,
-    private readonly options: Pick<TestDrillOptions, 'rolling' | 'shard' | 'onTest'>,
+    private readonly options: SurveyOptions,
   ) {
-    const strongest = (attempts: readonly Attempt[]) => Math.max(...attempts.flatMap(({ crossings }) => crossings.map(servedStepCount)));
-    this.#plan = runs
-      .filter(({ failure }) => !failure)
-      .map((run) => ({
-        run,
-        attempts: attemptsFor(run, usage, options.rolling ?? false)
-          .filter(({ crossings }) => crossings.some(({ write }) => isInShard(write.store, options.shard)))
-          .sort((one, other) => strongest([other]) - strongest([one])),
-      }))
-      .filter(({ attempts }) => attempts.length > 0)
-      .sort((one, other) => strongest(other.attempts) - strongest(one.attempts) || one.run.steps.length - other.run.steps.length);
+    this.#plan = planOf(runs, usage, options);
     this.left = this.#plan.length;
   }
 
@@ -60,9 +72,11 @@ export class StoreSurvey {
     return severities.indexOf(this.usage.severityOf(write, read));
   }
 
-  #isKnown(crossing: Crossing): boolean {
+  /** A spread test belongs to one shard as a whole, so its causes are reported there. */
+  #isKnown(crossing: Crossing, { isSpread }: Attempt): boolean {
     const known = this.causes.get(this.keyOf(crossing));
-    return !isInShard(crossing.write.store, this.options.shard) || (known !== undefined && this.rankOf(known) <= this.rankOf(crossing));
+    const isOfOtherShard = !isSpread && !isInShard(crossing.write.store, this.options.shard);
+    return isOfOtherShard || (known !== undefined && this.rankOf(known) <= this.rankOf(crossing));
   }
 
   async run(trial: RunTrial): Promise<void> {
@@ -73,34 +87,62 @@ export class StoreSurvey {
     }
   }
 
-  /** Runs a test in each placement that may reveal a new cause, and stops at the first inconclusive one. */
-  async #runAttempts({ test, spoiled }: TestRun, attempts: readonly Attempt[], trial: RunTrial): Promise<void> {
-    for (const { placement, crossings } of attempts) {
-      const open = crossings.filter((crossing) => !this.#isKnown(crossing));
-      if (open.length === 0) continue;
-      const isVain = open.every((crossing) => (this.#vain.get(sitePairKey(crossing)) ?? 0) >= maxInconclusiveTests);
-      const doubted = isVain ? [] : open;
+  /** Runs a test in each placement that may reveal a new cause, until one proves nothing or the application crashes. */
+  async #runAttempts({ test, steps, spoiled }: TestRun, attempts: readonly Attempt[], trial: RunTrial): Promise<void> {
+    const { judgesEachTest } = this.options;
+    const evidence: TestEvidence = { causes: [], reproductions: [] };
+    // Another version may no longer call these functions itself, which would turn the steps into setup.
+    const asCalls = steps.flatMap(({ kind }, index) => (kind === 'call' ? index : []));
+    const isOwnCause = (crossing: Crossing) => evidence.causes.some((cause) => this.keyOf(cause) === this.keyOf(crossing));
+    for (const attempt of attempts) {
+      const { crossings, isSpread } = attempt;
+      const placement = { ...attempt.placement, asCalls: [...asCalls, ...(attempt.placement.asCalls ?? [])] };
+      const isKnown = (crossing: Crossing) => this.#isKnown(crossing, attempt);
+      const open = crossings.filter((crossing) => !(judgesEachTest ? isOwnCause : isKnown)(crossing));
+      if (open.length === 0 && !isSpread) continue;
+      const isVain =
+        !isSpread && !judgesEachTest && open.every((crossing) => (this.#vain.get(sitePairKey(crossing)) ?? 0) >= maxInconclusiveTests);
       const obstacle = spoiled ?? (isVain ? `${maxInconclusiveTests} tests like it proved nothing` : undefined);
-      if (obstacle) {
-        this.#recordInconclusive(test, obstacle, doubted);
-        return;
-      }
-      this.tried.add(test.id);
-      const outcome = await examine((wanted) => trial(test, wanted), placement, this.usage, {
-        isKnown: (crossing) => this.#isKnown(crossing),
-        isDoubted: (crossing) => this.#isKnown(crossing) || this.#doubts.has(crossing.write.store),
+      if (obstacle) return this.#recordInconclusive(test, obstacle, isVain ? [] : open);
+      this.tried.set(test.id, evidence);
+      const outcome = await examine((wanted) => trial(test, wanted), attempt, this.usage, {
+        isKnown,
+        isDoubted: (crossing) => isKnown(crossing) || this.#doubts.has(crossing.write.store),
       });
-      if ('inconclusive' in outcome) {
-        this.#recordInconclusive(test, outcome.inconclusive, doubted);
+      if ('causes' in outcome) {
+        this.#recordOutcome(outcome, attempt);
+        evidence.causes.push(...outcome.causes.filter((cause) => !isOwnCause(cause)));
+        if (outcome.causes.length > 0) evidence.reproductions.push({ placement, noise: outcome.noise, failures: outcome.causes });
+      } else if ('inconclusive' in outcome) {
         this.#countInconclusiveTest(open);
+        // A page may name its node. That casts no doubt on stores that the test's own assertions have checked.
+        const isHarmless = outcome.isOnlyDifferent && !isSpread;
+        if (isHarmless && open.every((each) => this.#crossed.has(each.write.store) || isKnown(each))) continue;
+        this.#recordInconclusive(test, outcome.inconclusive, open);
+        if (isHarmless) continue;
+        evidence.doubt = outcome.inconclusive;
+        return;
+      } else {
+        this.#recordUnexplained(test, outcome.unexplained, open);
+        if (outcome.unexplained.blame === 'test') continue;
+        evidence.reproductions.push({ placement, noise: [] });
         return;
       }
-      this.#recordOutcome(outcome, placement);
     }
+  }
+
+  #recordUnexplained(test: Test, failure: Unexplained, doubted: readonly Crossing[]): void {
+    const weightOf = (one: Unexplained | undefined) => (one ? blamesByWeight.indexOf(one.blame) : -1);
+    if (weightOf(failure) > weightOf(this.unexplained.get(test.id))) this.unexplained.set(test.id, failure);
+    if (failure.blame !== 'test') this.#doubt(test, doubted);
   }
 
   #recordInconclusive(test: Test, reason: string, doubted: readonly Crossing[]): void {
     this.inconclusive.set(test.id, { ...test, reason });
+    this.#doubt(test, doubted);
+  }
+
+  #doubt(test: Test, doubted: readonly Crossing[]): void {
     for (const crossing of doubted) this.#doubts.set(crossing.write.store, `the test at ${test.path}:${test.line} proves nothing`);
   }
 
@@ -108,14 +150,15 @@ export class StoreSurvey {
     for (const crossing of crossings) this.#vain.set(sitePairKey(crossing), (this.#vain.get(sitePairKey(crossing)) ?? 0) + 1);
   }
 
-  #recordOutcome(outcome: ConclusiveOutcome, placement: Placement): void {
-    for (const { write, read } of outcome.unnoticed ?? [])
+  #recordOutcome(outcome: Explained, attempt: Attempt): void {
+    const { placement } = attempt;
+    for (const { write, read } of outcome.unnoticed?.toReversed() ?? [])
       this.#doubts.set(
         write.store,
         `${routeOf(read.step)} misses what ${routeOf(write.step)} wrote ${placement.onB ? 'on the other node' : 'before a deploy'}, and no test fails on that`,
       );
-    for (const store of outcome.crossed) this.#crossed.add(store);
-    for (const cause of outcome.causes) if (!this.#isKnown(cause)) this.causes.set(this.keyOf(cause), cause);
+    for (const { read } of outcome.crossed) getOrCreate(this.#crossed, read.store, () => new Map()).set(siteOf(read), read.place);
+    for (const cause of outcome.causes) if (!this.#isKnown(cause, attempt)) this.causes.set(this.keyOf(cause), cause);
   }
 
   stores(): readonly StoreResult[] {
@@ -128,26 +171,41 @@ export class StoreSurvey {
         this.#plan.slice(from).flatMap(({ attempts }) => attempts.flatMap(({ crossings }) => crossings.map(({ write }) => write.store))),
       );
     const [planned, waiting] = [storesOf(0), storesOf(this.#plan.length - this.left)];
+    const isClusterWide = usage.clusterWideReadsIn(...this.runs);
+    // Only the module that makes the Registry cluster-wide reads it.
+    const isBehindCluster = (name: string) => {
+      const reads = this.runs.flatMap((run) => usage.accessesIn(run).filter(({ store, does }) => store === name && does !== 'write'));
+      const path = reads.find(isClusterWide)?.place?.path;
+      return path !== undefined && reads.every(({ place }) => place?.path === path);
+    };
     return [...usage.stores.values()].flatMap((store): StoreResult[] => {
       const own = writes.filter((write) => write.store === store.name);
       const changes = own.filter((write) => usage.isChange(write));
       const first = changes.find(({ step }) => isRequestSocketOrJob(step)) ?? changes[0] ?? own[0];
+      const failed = [...this.causes.values()].map(({ write }) => write);
+      const cause = failed.find((write) => write.store === store.name);
+      if (cause?.place) return [{ ...store, written: cause.place, status: 'failed' }];
       if (!first?.place || !isInShard(store.name, this.options.shard)) return [];
       const result = { ...store, written: first.place };
       const doubt = waiting.has(store.name) ? 'the run stopped before its tests' : this.#doubts.get(store.name);
-      const failed = [...this.causes.values()].map(({ write }) => write);
-      const cause = failed.find((write) => write.store === store.name);
-      if (cause) return [{ ...result, written: cause.place ?? first.place, status: 'failed' }];
       // Omit a process or broadcast that a failed write's step also used from the same file. It is probably part of the failed store's
       // implementation, which is already reported.
       const isBeside = ({ step, place }: Crossing['write']) =>
         step.touches.some((touch) => touch.store === store.name && touch.place?.path === place?.path);
       if ((store.kind === 'process' || store.kind === 'broadcast') && failed.some(isBeside)) return [];
       if (doubt) return [{ ...result, status: 'inconclusive', reason: doubt }];
-      if (this.#crossed.has(store.name)) return [{ ...result, status: 'passed' }];
+      const crossed = this.#crossed.get(store.name);
+      if (crossed) return [{ ...result, status: 'passed', crossedReads: [...crossed.values()].flatMap((place) => place ?? []) }];
+      if (store.kind === 'registry' && !this.options.rolling && isBehindCluster(store.name)) return [];
+      if (planned.has(store.name) && usage.isCache(store.name))
+        return [{ ...result, status: 'not-crossed', reason: 'no test reads this cache, changes the value, and reads it again' }];
       if (planned.has(store.name))
         return [
-          { ...result, status: 'inconclusive', reason: 'its tests set it up by themselves, so no trial shows what the application does' },
+          {
+            ...result,
+            status: 'inconclusive',
+            reason: 'its tests set it up or read it by themselves, so no trial shows what the application does',
+          },
         ];
       if (store.kind === 'cluster' && !this.options.rolling) return [];
       const purpose = usage.purposeOf(first);

@@ -1,5 +1,5 @@
 /** Detects a change that passes a drill by giving up availability. Refusals on the minority side of a cut do not count. */
-import type { BehaviourChanges, Check, VerdictReason } from './result';
+import type { BehaviourChanges, Check, Loss, VerdictReason } from './result';
 import { newRefusal } from './script-refusals';
 import { hasHeld } from './status';
 
@@ -11,12 +11,12 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
   const dead = now.basics?.find(({ what, isProvided }) => !isProvided && old.basics?.some((each) => each.what === what && each.isProvided));
   if (dead && now.status !== 'skipped')
     return { losses: [], others: [{ kind: 'worse', message: `no node ${dead.what} any more, even without a fault.` }] };
-  const losses: string[] = [];
+  const losses: Loss[] = [];
   const others: VerdictReason[] = [];
   for (const what of new Set(old.services?.flatMap((service) => (service.isProvided ? service.what : [])))) {
     const seen = now.services?.filter((service) => service.what === what) ?? [];
     if (seen.some(({ isProvided }) => isProvided)) continue;
-    if (seen.length > 0) losses.push(`the larger side no longer ${what}.`);
+    if (seen.length > 0) losses.push({ message: `the larger side no longer ${what}.` });
     else if (hasHeld(now)) others.push({ kind: 'unknown', message: `the runs did not show whether the larger side still ${what}.` });
   }
   for (const what of new Set(hasHeld(now) ? now.services?.map((service) => service.what) : [])) {
@@ -25,7 +25,7 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
     const lack = `the larger side never ${what}`;
     // `former` can be empty: the bug may have ended the old version's run before the fault was injected.
     if (former.length > 0) others.push({ kind: 'note', isAsBefore: true, message: `${lack}, as before.` });
-    else if (now.acceptUnavailable) losses.push(`${lack}.`);
+    else if (now.acceptUnavailable) losses.push({ message: `${lack}.` });
     else others.push({ kind: 'unknown', message: `${lack}, and the old version's runs did not show whether it did.` });
   }
   if (now.kind === 'drill' && hasHeld(now) && old.watchesOwnCode && !now.watchesOwnCode)
@@ -35,7 +35,7 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
     const refusals = now.calls?.map((after) => newRefusal(callee, before, after, old.status === 'failed')) ?? [];
     const [first] = refusals;
     if (!first || !refusals.every(Boolean)) continue;
-    if (refusals.every((refusal) => refusal?.isLoss)) losses.push(first.message);
+    if (refusals.every((refusal) => refusal?.isLoss)) losses.push(first);
     else others.push({ kind: 'note', message: `${first.message} The script may demand that; if not, assert the success.` });
   }
   return { losses, others };

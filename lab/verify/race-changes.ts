@@ -11,7 +11,7 @@ import { changeOfBehaviour } from '../race/proof/behaviour';
 import type { FailureKind } from '../race/scenario';
 import { hasBecomeNormal } from './normal-outcome';
 import { type Effect, effectOf } from './race-effects';
-import type { BehaviourChanges, Check, VerdictReason } from './result';
+import type { BehaviourChanges, Check, Loss, VerdictReason } from './result';
 
 /**
  * The effect of one call on one version, when run alone and when run after the other call. `second` is undefined if that order did not run,
@@ -22,9 +22,8 @@ interface CallEffects {
   readonly second: Effect | undefined;
 }
 
-interface BehaviourChange {
+interface BehaviourChange extends Loss {
   readonly kind: 'loss' | VerdictReason['kind'];
-  readonly message: string;
 }
 
 const normalOutcomeMessage =
@@ -41,13 +40,13 @@ export function raceChanges(old: Check, now: Check): BehaviourChanges {
       ? only('unknown', 'the calls did not run alone on both versions, so they may now do less.')
       : { losses: [], others: [] };
   }
-  const losses: string[] = [];
+  const losses: Loss[] = [];
   const hangs = old.status === 'inconclusive' ? [] : (now.hangs ?? []).filter((hang) => !old.hangs?.includes(hang));
   const others = hangs.map((hang): VerdictReason => ({ kind: 'worse', message: `${hang}, which did not happen before.` }));
   for (const side of sides) {
     const [was, is] = [callEffectsOf(before, side), callEffectsOf(after, side)];
     const change = was && is && (changeWhenRunAlone(side, was, is, old) ?? changeWhenRunSecond(side, was, is, old));
-    if (change?.kind === 'loss') losses.push(change.message);
+    if (change?.kind === 'loss') losses.push(change);
     else if (change) others.push({ kind: change.kind, message: change.message });
   }
   const gone = old.failures.filter(({ rule }) => !now.failures.some((failure) => failure.rule === rule));
@@ -84,8 +83,11 @@ function changeWhenRunAlone(
   // A new atom may be a renamed success (`:acquired`) or a refusal (`:busy`). With no state to compare, take it as a success if the call is
   // refused with a different result when it runs second.
   const isRenamed = !is.hasState && !isFailure(is.class) && !isFalse(is.class) && second !== undefined && isNewlyRefused(is, second);
-  if (isNewlyRefused(was, is) && !isRenamed)
-    return { kind: 'loss', message: `call ${side} alone returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.` };
+  if (isNewlyRefused(was, is) && !isRenamed) {
+    const isCrash = hasRaised(is.class);
+    const now = isCrash ? 'now crashes' : 'is now refused';
+    return { kind: 'loss', isCrash, message: `call ${side} alone returned ${shortAnswer(was)}, and ${now}: ${shortAnswer(is)}.` };
+  }
   // If the old call returned an error, a missing write is usually fine: the fix may now roll it back. Report it only if the race seems to
   // have been about that write, such as a counter of failed logins.
   const isWriteRaced = hasFailureOfKind(old, 'state') && formerSecond?.answer === was.answer && !hasRaised(was.class);

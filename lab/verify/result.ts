@@ -1,5 +1,6 @@
 /** Types for the results of both versions in `netsplit verify`, and for its verdict. */
 
+import type { RunProgress } from '../../core/lab/progress';
 import type { DrillFailure } from '../drill/result';
 import type { BlockedAccess } from '../history/fence';
 import type { Place } from '../history/place';
@@ -8,8 +9,9 @@ import type { ResultClass } from '../history/result';
 import type { TestResult } from '../race/proof/suite';
 import type { RaceFailure } from '../race/result';
 import type { Stop } from '../stop';
+import type { StoreResult, TwoNodeFailure, UnexplainedFailure } from '../two-nodes/result';
 
-export type Failure = RaceFailure | DrillFailure;
+export type Failure = RaceFailure | DrillFailure | TwoNodeFailure;
 
 /**
  * A capability, such as accepting writes, and whether it was provided: by the majority side during a fault (`Check.services`), or by any
@@ -34,11 +36,11 @@ export interface ScriptCall {
   readonly side: 'whole' | 'larger' | 'smaller' | 'unnoticed';
 }
 
-/** The result, on one version, of a race, a drill file's scenario, or a default scenario. */
+/** The result, on one version, of a race, a drill file's scenario, a default scenario, or a test on two nodes. */
 export interface Check {
   /** Identifies the check across both versions. */
   readonly id: string;
-  readonly kind: 'race' | 'drill' | 'default';
+  readonly kind: 'race' | 'drill' | 'default' | 'test';
   readonly name: string;
   readonly place?: Place | undefined;
   /** `skipped`: the scenario does not apply to this application. `survived`: nothing failed, but none of the user's code was checked. */
@@ -77,6 +79,10 @@ export interface Check {
   readonly refusal?: string | undefined;
   /** Races only: the deadlocks and hangs that occurred, including accepted ones. */
   readonly hangs?: readonly string[];
+  /** Tests only: whether it is `skipped` because it already fails on one node. */
+  readonly failsAlone?: boolean;
+  /** Tests only: a failure on two nodes that is no finding, because neither a store nor a crash explains it. */
+  readonly unexplained?: UnexplainedFailure;
 }
 
 export interface SuiteResult {
@@ -93,9 +99,32 @@ export interface SuiteResult {
   readonly failedUnblocked?: readonly string[];
 }
 
+/** What the working tree's tests did on two nodes, besides the `Check` of each. */
+export interface TwoNodeResult {
+  readonly ran: number;
+  readonly onTwoNodes: number;
+  readonly stores: readonly StoreResult[];
+  /** Whether a Repo is on SQLite. The two nodes then share a file, which they would not in production. */
+  readonly hasSqlite?: boolean;
+  /** The changed test files that do not compile with this version. */
+  readonly leftOut?: readonly string[];
+  /** The reason that the tests did not run with this version. */
+  readonly error?: string;
+}
+
+/** State that requests write on one node, and that no test has shown to work on two. */
+export interface OpenState {
+  readonly name: string;
+  readonly place: Place;
+  /** Why the tests that use it prove nothing. */
+  readonly reason?: string | undefined;
+}
+
 export interface VersionResults {
   readonly checks: readonly Check[];
   readonly tests?: SuiteResult;
+  /** Only with `--from-tests`. */
+  readonly twoNodes?: TwoNodeResult;
 }
 
 export interface Comparison {
@@ -107,6 +136,8 @@ export interface Comparison {
   readonly edited?: readonly string[];
   /** Whether both versions have the same code and configuration in production. */
   readonly isCodeUnchanged?: boolean;
+  /** Only with `--from-tests`. */
+  readonly open?: readonly OpenState[];
   /** The files that were edited while the versions ran. */
   readonly editedDuringRun?: readonly string[];
   /** A message for each phase, such as the drills or the tests, that could not be compared. */
@@ -127,15 +158,17 @@ export interface VerifyRun extends Comparison {
 }
 
 export interface VerdictReason {
-  /** `accepted` and `note` do not affect the verdict. */
-  readonly kind: 'worse' | 'not-fixed' | 'unknown' | 'accepted' | 'note';
+  /** `accepted`, `note` and `open` do not affect the verdict. */
+  readonly kind: 'worse' | 'not-fixed' | 'unknown' | 'accepted' | 'note' | 'open';
   readonly message: string;
-  /** A loss of availability, which `accept_unavailable` would accept. */
+  /** A loss of availability that may be meant, and that `accept_unavailable` would accept. */
   readonly isAcceptable?: true;
   /** The `--repeat` that can tell a fix from chance. */
   readonly repeat?: number | undefined;
   /** It is about something that is the same in both versions. */
   readonly isAsBefore?: true;
+  /** The id of the check that it is about. */
+  readonly check?: string;
   readonly place?: Place | undefined;
 }
 
@@ -143,24 +176,23 @@ export interface Verdict {
   readonly verdict: 'fixed' | 'not-fixed' | 'worse' | 'not-reproduced';
   /** Whether the run could not tell. The verdict is then `not-reproduced`. */
   readonly inconclusive: boolean;
-  /** One sentence that starts with the verdict. */
+  /** One sentence that starts with the verdict. With `--from-tests`, others say what is still open and which test to write. */
   readonly conclusion: string;
   /** Sorted with the most serious first. */
   readonly reasons: readonly VerdictReason[];
 }
 
-export interface VerifyProgress {
-  readonly type: 'progress';
-  /** `finished`, `total` and `remainingMs` cover only what is running now, such as the drills of both versions. */
-  readonly finished: number;
-  readonly total: number;
-  readonly remainingMs: number;
-  readonly text: string;
+/** The counts and `remainingMs` cover only what is running now, such as the drills of both versions. */
+export type VerifyProgress = RunProgress;
+
+/** A loss of availability. A file can allow it with `accept_unavailable`, but no report suggests that for a call that raises or exits. */
+export interface Loss {
+  readonly message: string;
+  readonly isCrash?: boolean;
 }
 
 /** The differences in a check's behaviour between the two versions, whether or not it passes. */
 export interface BehaviourChanges {
-  /** Losses of availability, as sentences. A file can allow these with `accept_unavailable`. */
-  readonly losses: readonly string[];
+  readonly losses: readonly Loss[];
   readonly others: readonly VerdictReason[];
 }

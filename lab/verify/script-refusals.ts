@@ -1,10 +1,9 @@
 /** Distinguishes a refusal that a scripted drill expects, such as a second attempt to take a held lock, from a loss of availability. */
 import { truncateLine } from '../../core/text/words';
-import { isFailure, isOutage, isSuccess, mayBeRefusal } from '../history/result';
-import type { ScriptCall } from './result';
+import { hasRaised, isFailure, isOutage, isSuccess, mayBeRefusal } from '../history/result';
+import type { Loss, ScriptCall } from './result';
 
-interface Refusal {
-  readonly message: string;
+interface Refusal extends Loss {
   readonly isLoss: boolean;
 }
 
@@ -31,8 +30,10 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
     const isUsedUp = earlier.some(succeeds) && !recovers && !isRole;
     const isExplained = isUsedUp || (hasFailed && successesMayBeTheBug(successes, before));
     const where = side === 'larger' ? 'on the larger side' : 'without a fault';
+    const isCrash = hasRaised(last.class);
     return {
-      message: `${callee} succeeded ${where}, and is now refused: ${truncateLine(last.answer, 80)}.`,
+      isCrash,
+      message: `${callee} succeeded ${where}, and ${isCrash ? 'now crashes' : 'is now refused'}: ${truncateLine(last.answer, 80)}.`,
       isLoss: !isExplained || isOutage(last.class),
     };
   });

@@ -1,17 +1,18 @@
 /** Compares the test suites of two versions. */
+import { quotedOption } from '../../core/lab/advice';
 import { countWithNoun } from '../../core/text/words';
 import { blockedAccessAdvice } from '../history/fence';
 import type { TestResult } from '../race/proof/suite';
 import type { SuiteResult, VerdictReason } from './result';
 
-const noTestsAdvice = '`--no-tests` verifies without the tests.';
+const noTestsAdvice = (): string => `${quotedOption('no-tests')} verifies without the tests.`;
 
 export function testChanges(before: SuiteResult | undefined, after: SuiteResult | undefined, ref: string): readonly VerdictReason[] {
   if (!before || !after) return [];
   const isNewlyBlocked = hasMoreBlocks(before, after);
   const blocked = after.blocked && `During the tests ${blockedAccessAdvice(after.blocked)}`;
   if (after.error && !isNewlyBlocked && before.results.some(({ passed }) => passed)) return [{ kind: 'worse', message: after.error }];
-  if (after.error) return [unknown(after.error, ...(blocked ? [blocked] : []), noTestsAdvice)];
+  if (after.error) return [unknown(after.error, ...(blocked ? [blocked] : []), noTestsAdvice())];
 
   const former = new Map(before.results.map(({ id, passed }) => [id, passed]));
   const flaky = after.results.filter(({ id }) => after.flaky?.includes(id));
@@ -33,7 +34,7 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
   if (blocked && fenced.length > 0)
     return [unknown(`the fence may have broken ${countWithNoun(fenced.length, 'test')}.`, blocked), ...reasons];
   if (failed.length > 0 && failing(false).length === after.results.length)
-    return [unknown('every test fails in both versions, so none can show a regression.', noTestsAdvice), ...reasons];
+    return [unknown('every test fails in both versions, so none can show a regression.', noTestsAdvice()), ...reasons];
   if (!blocked) return reasons;
   const skipped = after.skipped?.length ? ` That may be why ${countWithNoun(after.skipped.length, 'test')} did not run.` : '';
   return [{ kind: 'note', message: blocked + skipped }, ...reasons];

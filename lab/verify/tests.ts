@@ -1,11 +1,7 @@
 /** Runs the whole test suite of one version. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
 import { mask } from '../../core/text/mask';
 import type { BlockedAccess } from '../history/fence';
 import { type Lab, type LabOptions, openLab } from '../lab';
-import { entriesOf } from '../nodes/directories';
-import { appsPathOf } from '../nodes/project';
 import { event } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { Rejection } from '../race/proof/rejection';
@@ -16,18 +12,14 @@ const testSkipped = event<string>('test_skipped');
 
 export const isTestFile = (file: string): boolean => file.endsWith('_test.exs');
 
-/** Whether the project has tests. Assumes so if `mix.exs` sets `test_paths` or `test_pattern`. */
-export function hasTests(root: string): boolean {
-  const apps = appsPathOf(root);
-  if (apps !== undefined) return entriesOf(path.join(root, apps)).some((name) => hasTests(path.join(root, apps, name)));
-  const [manifest, directory] = [path.join(root, 'mix.exs'), path.join(root, 'test')];
-  if (existsSync(manifest) && /\btest_(?:paths|pattern):/.test(readFileSync(manifest, 'utf8'))) return true;
-  return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
+export interface TestOptions extends LabOptions {
+  /** Whether the project in this directory may have tests. Only the command line has the parser for its `mix.exs`. */
+  hasTests(root: string): boolean;
 }
 
 /** Opens a lab and runs `mix test` in it, with the arguments of `selection`. `deadline` is a `performance.now()` timestamp. */
 export async function runTests(
-  options: LabOptions,
+  options: TestOptions,
   deadline: number,
   onOpen: (lab: Lab) => void,
   selection: readonly string[] = [],
@@ -35,7 +27,7 @@ export async function runTests(
   const lab = await openLab({ ...options, offline: false, env: { ...options.env, MIX_ENV: 'test' } });
   try {
     onOpen(lab);
-    if (!hasTests(lab.project.compiledIn)) return { results: [] };
+    if (!options.hasTests(lab.project.compiledIn)) return { results: [] };
     options.progress?.('Running `mix test`');
     const met: BlockedAccess[] = [];
     const fence = lab.newFence();

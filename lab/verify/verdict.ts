@@ -1,13 +1,15 @@
 /** Computes the verdict from the results of both versions, without side effects. */
+import { quotedOption } from '../../core/lab/advice';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { mayBeChance, repeatFor } from './chance';
-import { describeFailedTests, describeWhatRan, editedFileNotes } from './conclusion';
+import { describeFailedTests, describeOpenState, describeWhatRan, editedFileNotes, openStateNotes } from './conclusion';
 import { drillLosses } from './drill-losses';
 import { earlyStopReasons, withoutEarlyStops } from './first-fault';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Verdict, VerdictReason } from './result';
 import { hasHeld } from './status';
 import { testChanges } from './test-changes';
+import { twoNodeChanges } from './two-node-changes';
 
 /** The fewest runs of each version that can rule out chance, if every run of the old one fails. */
 export const minDrillRuns = 3;
@@ -26,20 +28,24 @@ interface Context {
  * suppresses.
  */
 export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
-  const { ref, before, after, problems, edited = [], editedDuringRun = [], isCodeUnchanged } = comparison;
-  const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
-  const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
+  const { ref, before, after, problems, edited = [], editedDuringRun = [], isCodeUnchanged, open = [] } = comparison;
+  const tests = twoNodeChanges(comparison, silenced);
+  const pairs = after.checks
+    .filter(({ kind }) => kind !== 'test')
+    .map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
+  const reproduced = before.checks.filter(({ kind, status }) => (kind === 'race' || kind === 'drill') && status === 'failed');
   const fixedPairs = pairs
     .flatMap(({ now, old }) => (old && reproduced.includes(old) ? { now, old: withoutEarlyStops(old, now) } : []))
     .filter(({ old, now }) => hasFixedFailure(old, now));
-  const context = { ref, silenced, hasFixedFailure: fixedPairs.length > 0 };
+  const fixed = [...fixedPairs.map(({ now }) => now), ...tests.fixed];
+  const context = { ref, silenced, hasFixedFailure: fixed.length > 0 };
   const missed = problems.length > 0 ? [] : reproduced.filter((check) => !pairs.some(({ old }) => old === check));
   const doubts = [
     ...editedDuringRun.map((file) => `${file} changed during the run, so the results may not be those of your present code.`),
     ...problems,
-    ...(isCodeUnchanged && fixedPairs.length > 0
+    ...(isCodeUnchanged && fixed.length > 0
       ? [
-          `no code or configuration differs from ${ref} outside the tests, yet the failure is gone.\nIt depends on timing, on a change to the tests or their configuration, or on something outside git. \`--no-cache\` runs ${ref} again.`,
+          `no code or configuration differs from ${ref} outside the tests, yet the failure is gone.\nIt depends on timing, on a change to the tests or their configuration, or on something outside git. ${quotedOption('no-cache')} runs ${ref} again.`,
         ]
       : []),
     ...missed.map(({ name }) => `${name}: it did not run again.`),
@@ -50,10 +56,11 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     ...editedFileNotes(edited, ref),
     ...pairs.flatMap(({ now, old }) =>
       [...statusReasons(old, now, context), ...(old ? [...earlyStopReasons(old, now, ref), ...behaviourReasons(old, now)] : [])].map(
-        (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
+        (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place, check: now.id }),
       ),
     ),
-    ...(reproduced.length === 0 ? rareFailureNotes(before.checks, ref) : []),
+    ...tests.reasons,
+    ...(reproduced.length === 0 && tests.fixed.length === 0 ? rareFailureNotes(before.checks, ref) : []),
     ...testChanges(before.tests, after.tests, ref),
   ].sort((x, y) => kindsBySeverity.indexOf(x.kind) - kindsBySeverity.indexOf(y.kind));
 
@@ -61,16 +68,21 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   const conclude = (verdict: Verdict['verdict'], conclusion: string, inconclusive = false): Verdict => ({
     verdict,
     inconclusive,
-    conclusion,
-    reasons,
+    conclusion: verdict === 'worse' || !tests.advice ? conclusion : `${conclusion} ${tests.advice}`,
+    reasons: verdict === 'fixed' ? [...reasons, ...openStateNotes(open)] : reasons,
   });
   const failedTests = describeFailedTests(before, after);
-  const named = failedTests ? ` (${failedTests})` : '';
-  if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does${named}.`);
-  if (has('not-fixed')) return conclude('not-fixed', `Not fixed: it still fails${named}.`);
+  // A test that failed before too is no reason for either verdict.
+  const named = (hadPassed: true | undefined) => {
+    const names = describeFailedTests(before, after, (result) => result === hadPassed);
+    return names ? ` (${names})` : '';
+  };
+  if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does${named(true)}.`);
+  if (has('not-fixed')) return conclude('not-fixed', `Not fixed: it still fails${named(undefined)}.`);
   if (reasons[0]?.kind === 'unknown') return conclude('not-reproduced', `Inconclusive: ${firstSentenceOf(reasons[0].message)}`, true);
-  if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
-  const outcome = fixedPairs.every(({ now }) => now.status === 'survived' || now.info) ? 'no longer fails' : 'now passes';
+  const candidates = after.twoNodes ? 'test, race or drill file' : 'race or drill file';
+  if (fixed.length === 0) return conclude('not-reproduced', `Not reproduced: no ${candidates} failed at ${ref}.`);
+  const outcome = fixed.every((now) => now.status === 'survived' || now.info) ? 'no longer fails' : 'now passes';
   const notes = reasons.filter(({ kind }) => kind === 'note');
   const remarks = [
     ...(has('accepted') ? ['an accepted loss of availability'] : []),
@@ -84,14 +96,11 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     ...(failedTests ? [failedTests] : []),
     ...(flaky.length > 0 ? [flaky.length === 1 ? `${flaky[0]} is flaky` : `${flaky.length} tests are flaky`] : []),
   ];
-  const ran = describeWhatRan(
-    after,
-    fixedPairs.map(({ now }) => now),
-  );
+  const ran = describeWhatRan(after, fixed);
   const subject = failing.length > 0 || failedTests ? 'what your files reproduced' : 'what failed';
   return conclude(
     'fixed',
-    `Fixed: ${subject} at ${ref} ${outcome} (ran ${ran})${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
+    `Fixed: ${subject} at ${ref} ${outcome} (ran ${ran})${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.${describeOpenState(open)}`,
   );
 }
 
@@ -119,7 +128,9 @@ function chanceReasons(fixedPairs: readonly Readonly<Record<'old' | 'now', Check
     if (!mayBeChance(failed, runs, passed)) return [];
     const repeat = repeatFor(failed / runs);
     const doubt = `it failed in ${failed} of ${runs} runs at ${ref}, so ${countWithNoun(passed, 'run')} without that failure may be chance.`;
-    const advice = repeat ? `Use \`--repeat ${repeat}\` to tell.` : 'It is too rare for more runs to tell, so make the drill provoke it.';
+    const advice = repeat
+      ? `Use ${quotedOption('repeat', repeat)} to tell.`
+      : 'It is too rare for more runs to tell, so make the drill provoke it.';
     return [{ kind: 'unknown', place, repeat, message: `${name}: ${doubt} ${advice}` }];
   });
   // The rarest comes first, so that the first `--repeat` is enough for all.
@@ -131,7 +142,13 @@ function rareFailureNotes(before: readonly Check[], ref: string): readonly Verdi
   const runs = before.find((check) => check.kind === 'drill' && hasHeld(check))?.drill?.repeat;
   const repeat = runs && repeatFor(1 / (runs + 1));
   return repeat
-    ? [{ kind: 'note', repeat, message: `${runs} runs at ${ref} can miss a rare failure. Use \`--repeat ${repeat}\` to look for one.` }]
+    ? [
+        {
+          kind: 'note',
+          repeat,
+          message: `${runs} runs at ${ref} can miss a rare failure. Use ${quotedOption('repeat', repeat)} to look for one.`,
+        },
+      ]
     : [];
 }
 
@@ -190,8 +207,10 @@ function behaviourReasons(old: Check, now: Check): readonly VerdictReason[] {
   const why = now.acceptUnavailable;
   return [
     ...losses.map(
-      (loss): VerdictReason =>
-        why ? { kind: 'accepted', message: `${loss} The file says: ${why}` } : { kind: 'worse', message: loss, isAcceptable: true },
+      ({ message, isCrash }): VerdictReason =>
+        why
+          ? { kind: 'accepted', message: `${message} The file says: ${why}` }
+          : { kind: 'worse', message, ...(!isCrash && { isAcceptable: true }) },
     ),
     ...others,
     ...(now.refusal ? [{ kind: 'note', message: now.refusal } as const] : []),

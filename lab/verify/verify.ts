@@ -1,6 +1,8 @@
 /** `netsplit verify`: runs the race files, the drill files, the tests and the default scenarios on two versions. Start here. */
+
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { firstLineOf } from '../../core/lab/race-reasons';
 import type { DrillOptions } from '../drill/drill';
 import { NodePool } from '../drill/planning/node-pool';
 import type { DrillProgress } from '../drill/result';
@@ -8,8 +10,10 @@ import type { DrillSpec } from '../drill/spec';
 import { ExpressionError } from '../drill/stage/stage';
 import { planDrillFiles } from '../drill/written';
 import { LabError } from '../error';
-import type { Lab, LabOptions } from '../lab';
+import type { Lab } from '../lab';
 import { digest } from '../nodes/directories';
+import type { Compilations } from '../nodes/project';
+import type { Progress } from '../nodes/run';
 import type { Planner, RaceOptions } from '../race/race';
 import type { RaceEvent } from '../race/result';
 import { planFiles } from '../race/written';
@@ -26,16 +30,19 @@ import { rerunNewFailures } from './reruns';
 import type { Check, Comparison, VerifyProgress, VerifyRun, VersionResults } from './result';
 import { SourceWatch } from './sources';
 import { hasHeld } from './status';
-import { hasTests, isTestFile, runTests } from './tests';
+import { isTestFile, runTests, type TestOptions } from './tests';
+import { TwoNodeComparison } from './two-nodes';
 import { minDrillRuns, verdictOf } from './verdict';
 
-export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 'serial'> {
+export interface VerifyOptions extends TestOptions, Pick<DrillOptions, 'shard' | 'serial'> {
   readonly ref: string;
   readonly races: readonly FileArgument[];
   readonly drills: readonly FileArgument[];
   readonly race: Pick<RaceOptions, 'overrides' | 'ignore' | 'pauseIn' | 'crashes'>;
   readonly drill: DrillOptions['overrides'];
   readonly runsTests: boolean;
+  /** `--from-tests`: also run the tests on two nodes. Those in `namedFiles`, which are relative to the project, are always spread. */
+  readonly fromTests?: { readonly namedFiles: readonly string[] } | undefined;
   readonly readsCache: boolean;
   /** The path of the lab's bundle. Its digest is in the cache key, because another build of Netsplit may judge differently. */
   readonly bundle: string;
@@ -53,6 +60,8 @@ interface Phase {
   run(options: PhaseOptions, onOpen: (lab: Lab) => void): Promise<VersionResults>;
   /** The phase's own inputs to the cache key, besides the commit, the build and the lab's flags. */
   readonly inputs: unknown;
+  /** Whether the working tree's run depends on that of the old commit. Such a phase is not cached. */
+  readonly startsAtCommit?: boolean;
   /** Whether the working tree's results make it unnecessary to run the old commit. */
   suffices?(after: VersionResults): boolean;
   /** A later phase that runs beside both versions of this one, if the project's drills can overlap. */
@@ -78,6 +87,7 @@ class Verification implements Comparison {
   readonly #deadline: number;
   readonly #notices = new Set<string>();
   readonly #pool = new NodePool();
+  readonly #compilations: Compilations = new Map();
   readonly #early = new EarlyRuns();
   readonly #progress = new JointProgress();
   #specs: readonly DrillSpec[] = [];
@@ -102,15 +112,17 @@ class Verification implements Comparison {
 
   async #compareAll(): Promise<Stop | undefined> {
     let stop: Stop | undefined;
+    const causes = new Set<string>();
     for (const phase of this.#parts()) {
       try {
-        await this.#compare(phase);
+        await (phase.startsAtCommit ? this.#compareFromCommit(phase) : this.#compare(phase));
         if (!this.#needsDefaults()) await this.#early.cancel();
       } catch (error) {
         stop = stopOf(error, this.options.signal);
         if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
         const { message } = stop ?? (error as LabError);
-        const isRepeated = this.problems.some((problem) => problem.includes(message.split('\n')[0] ?? message));
+        const isRepeated = causes.has(firstLineOf(message));
+        causes.add(firstLineOf(message));
         this.problems.push(`the ${phase.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
         if (stop) break;
       }
@@ -120,10 +132,11 @@ class Verification implements Comparison {
 
   /** Yields the phases lazily, because each choice can depend on earlier results. */
   *#parts(): Iterable<Phase> {
-    const { races, drills, runsTests } = this.options;
+    const { races, drills, runsTests, fromTests, hasTests } = this.options;
     if (races.length > 0) yield this.#races();
     if (drills.length > 0) yield this.#drills();
     if (runsTests && (hasTests(this.base.root) || this.base.changed.some(isTestFile))) yield this.#tests();
+    if (fromTests) yield this.#twoNodes(fromTests.namedFiles);
     if (this.#needsDefaults()) yield this.#defaults();
   }
 
@@ -177,6 +190,16 @@ class Verification implements Comparison {
       run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen, selection) }),
       confirm: async (before, after) =>
         before.tests && after.tests ? { checks: [], tests: await rerunNewFailures(before.tests, after.tests, rerun) } : after,
+    };
+  }
+
+  #twoNodes(namedFiles: readonly string[]): Phase {
+    const comparison = new TwoNodeComparison(this.base);
+    return {
+      name: 'tests on two nodes',
+      inputs: [],
+      startsAtCommit: true,
+      run: (options, onOpen) => comparison.run({ ...options, namedFiles }, onOpen),
     };
   }
 
@@ -246,12 +269,16 @@ class Verification implements Comparison {
     if (phase.confirm) this.after = mergeResults(this.after, await phase.confirm(before, after));
   }
 
+  async #compareFromCommit(phase: Phase): Promise<void> {
+    this.before = mergeResults(this.before, await this.#run(phase, this.base.commit));
+    this.after = mergeResults(this.after, await this.#run(phase, undefined));
+  }
+
   async #runAtCommit(phase: Phase, after: VersionResults): Promise<VersionResults> {
     const { root, commit } = this.base;
     const results = await this.#run(phase, commit).catch((error): VersionResults => {
-      if (!(error instanceof LabError)) throw error;
-      const reason = error.message.replaceAll(commit, this.ref);
-      if (!(error instanceof ExpressionError)) throw new LabError(reason);
+      if (!(error instanceof ExpressionError)) throw error;
+      const reason = error.message;
       return {
         checks: after.checks.map(({ id, kind, name, place }) => ({ id, kind, name, place, status: 'inconclusive', reason, failures: [] })),
       };
@@ -281,10 +308,10 @@ class Verification implements Comparison {
     const { options } = this;
     const text = this.#titleOf(phase, at);
     let isAnnounced = false;
-    // Each phase opens a new lab, so show each notice only once. A notice ends in a period; other messages name a stage.
-    const progress = (message: string) => {
-      if (!message.endsWith('.')) options.status?.(message.replace(this.base.commit, this.ref));
-      else if (!this.#notices.has(message)) options.progress?.(message);
+    // Each phase opens a new lab, so show each notice only once.
+    const progress: Progress = (message, kind) => {
+      if (kind !== 'notice') options.status?.(message);
+      else if (!this.#notices.has(message)) options.progress?.(message, kind);
       this.#notices.add(message);
       if (!isAnnounced) options.progress?.(`Running the ${text}`);
       isAnnounced = true;
@@ -299,8 +326,10 @@ class Verification implements Comparison {
       hooks.onOpen(lab);
     };
     const signal = AbortSignal.any([options.signal, hooks.signal].filter((each) => each !== undefined));
-    const sharing = { pool: this.#pool, deadline: this.#deadline, onReady: hooks.onReady };
-    return phase.run({ ...options, ...sharing, at, signal, budgetMs, progress, onEvent }, onOpen).finally(() => this.#progress.end(text));
+    const sharing = { pool: this.#pool, compilations: this.#compilations, deadline: this.#deadline, onReady: hooks.onReady };
+    return phase
+      .run({ ...options, ...sharing, at, atName: this.ref, signal, budgetMs, progress, onEvent }, onOpen)
+      .finally(() => this.#progress.end(text));
   }
 
   #throwIfStopped(): void {

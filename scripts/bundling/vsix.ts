@@ -1,8 +1,9 @@
 // Packages the extension as a VSIX from a staging folder, so that only the listed files are shipped.
+
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
-import { rewordForEditor } from '../../client/webview/wording';
+import { forEditor } from '../../core/lab/advice';
 import { builtSnippetsFile, committedSnippetsFile } from '../../design/code/snippet-files';
 import { root } from '../root';
 import { copyWithLf, readText } from './text-files';
@@ -64,7 +65,7 @@ function rewordPages(folder: string): void {
     const file = path.join(folder, name);
     writeFileSync(
       file,
-      rewordForEditor(
+      forEditor(
         readFileSync(file, 'utf8'),
         (['race', 'drill'] as const).find((run) => name.startsWith(`${run}-`)),
       ),

@@ -1,18 +1,17 @@
 /** Generates the text of `netsplit explain race-file` and `drill-file` from sections of the manual. */
+
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ownFlags as drillFlags } from '../../cli/src/drill/options';
-import type { Flags } from '../../cli/src/options/arguments';
-import { ownFlags as raceFlags } from '../../cli/src/race/options';
-import { drillScenarios } from '../../core/lint/drill-scenarios';
+import { drillScenarios } from '../../core/lab/drill-scenarios';
+import { type LabOption, labOptions } from '../../core/lab/options';
 import { root } from '../root';
 
 export function fileSyntaxSource(): string {
   const scenarios = Object.entries(drillScenarios).map(([name, meaning]) => `- \`:${name.replaceAll('-', '_')}\`: ${meaning}`);
-  const race = ['# Race files', withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
+  const race = ['# Race files', withFlagHelp(section('race-reference', 'Race files'), labOptions.race)];
   const drill = [
     '# Drill files',
-    withFlagHelp(section('drill-reference', 'Drill files'), drillFlags),
+    withFlagHelp(section('drill-reference', 'Drill files'), labOptions.drill),
     'In a deploy, a call can be for one version:',
     example('drill-reference', 'Deploys'),
     '## Scenarios',
@@ -43,11 +42,11 @@ function example(page: string, heading: string): string {
 }
 
 /** Expands table rows that only refer to flags ("As `--nodes`") with those flags' help text. */
-function withFlagHelp(text: string, flags: Flags): string {
+function withFlagHelp(text: string, flags: Readonly<Record<string, LabOption>>): string {
   const helpOf = (keyword: string) => {
     const flag = flags[keyword.replaceAll('_', '-')];
     if (!flag) throw new Error(`The manual explains \`${keyword}\` by a flag that does not exist.`);
-    return flag.help.replaceAll('\n', ' ').replace('; may be repeated', '');
+    return (flag.forAssistant ?? flag.help).replaceAll('\n', ' ').replace('; may be repeated', '');
   };
   return text.replace(
     /^\| (.+) \| As (?:the flags|`--([\w-]+)`)(.*) \|$/gm,

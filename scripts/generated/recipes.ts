@@ -7,7 +7,7 @@ export function recipesSection(): string {
   const items = (Object.keys(recipes) as OptionId[]).flatMap(optionListItem);
   return `## Generated code
 
-\`netsplit decide --option ID\` has code for these options. Your use case and answers select a variant, called a *recipe*. Some combinations have no code.
+\`netsplit decide --option ID\` has code for these options. Your use case and answers select a variant. Some combinations have no code.
 
 ${items.join('\n')}
 
@@ -77,7 +77,7 @@ With the generated topology, a node stays connected when a DNS lookup fails or n
 
 ### Settings
 
-The wizard puts runtime settings in the configuration file that your release loads. In an umbrella, all releases load the same file, so the settings are guarded to apply only where your application is present:
+In an umbrella, all releases load the same runtime configuration. So the wizard's settings apply only where your application is present:
 
 \`\`\`elixir
 if Code.ensure_loaded?(Shop.Application) do
@@ -150,10 +150,10 @@ Code: \`Shop.Seats\`. Netsplit’s CI fault-tests this on real nodes.
 …
 \`\`\`
 
-The wizard names the strongest test of each recipe, in these terms:
+The wizard names the strongest test of each variant, in these terms:
 
-- **Netsplit's CI** compiles the recipes with the real \`:ra\` 2 and Khepri, which it takes from RabbitMQ's package. It downloads nothing from Hex, so stubs replace the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
-- **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. It also removes the lines that provide a guarantee, to check that a test then fails.
+- **Netsplit's CI** compiles the code with the real \`:ra\` 2 and Khepri, which it takes from RabbitMQ's package. It downloads nothing from Hex, so stubs replace the libraries that it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+- **The library suite** is \`npm run test:hex\`. It runs the code on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. It also removes the lines that provide a guarantee, to check that a test then fails.
 - **A drill** runs the code while real nodes are cut apart or stopped. Other tests may not cover partitions.
 - **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
 

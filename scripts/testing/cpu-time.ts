@@ -1,7 +1,7 @@
 // Measures the CPU time of a command, with its child processes.
 import { tiniMissing } from '../../test/support/machine/tini';
 
-type Command = readonly [program: string, ...args: string[]];
+export type Command = readonly [program: string, ...args: string[]];
 
 /**
  * Wraps a command so that it writes its CPU time to file descriptor 3. The kernel counts a process only if its parent waits for it, which

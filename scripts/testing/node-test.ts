@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { Ended, Reported } from '../../test/support/events-reporter';
 import { root } from '../root';
 import { secondsIn, timed } from './cpu-time';
+import { asBatch } from './scheduling';
 
 export interface Run {
   readonly bundle: string;
@@ -16,6 +17,7 @@ export interface Run {
   /** The test timeout, after which a hanging test is reported. */
   readonly minutes: number;
   readonly downloads: boolean;
+  readonly startsNodes?: boolean;
   /** Also prints Node's own report, which lists every test. */
   readonly isVerbose: boolean;
 }
@@ -30,7 +32,7 @@ export interface Outcome {
 }
 
 export async function nodeTest(
-  { bundle, options, env, minutes, downloads, isVerbose }: Run,
+  { bundle, options, env, minutes, downloads, startsNodes, isVerbose }: Run,
   onEnded: (test: Ended) => void,
 ): Promise<Outcome> {
   const reporters = ['./out/test/events-reporter.mjs', 'stdout', ...(isVerbose ? ['spec', 'stderr'] : [])].map(
@@ -51,7 +53,8 @@ export async function nodeTest(
   // Only downloads through a proxy need this variable. It makes each Node process parse all certificates, which takes twice as long as
   // startup itself.
   if (!downloads) delete all.NODE_EXTRA_CA_CERTS;
-  const [program, ...programArgs] = timed([process.execPath, ...args]);
+  const command = [process.execPath, ...args] as const;
+  const [program, ...programArgs] = timed(startsNodes ? asBatch(command) : command);
   const child = spawn(program, programArgs, { cwd: root, env: all, stdio: ['ignore', 'pipe', 'inherit', 'pipe'] });
   const times = text(child.stdio[3] as Readable);
   let output = '';

@@ -17,6 +17,8 @@ export interface Suite {
   readonly missing?: () => string | undefined;
   /** Whether the suite needs the network. */
   readonly downloads?: boolean;
+  /** Whether most of the suite's CPU time goes to Erlang nodes. */
+  readonly startsNodes?: boolean;
   /** The timeout per file. Defaults to 10. */
   readonly minutes?: number;
 }
@@ -28,13 +30,13 @@ export const suites: readonly Suite[] = [
   { name: 'releases', needs: 'product' },
   { name: 'acceptance', needs: 'product' },
   { name: 'e2e', needs: 'extension', missing: editor.missing, downloads: 'DISPLAY' in process.env, minutes: 30 },
-  { name: 'lab', needs: 'product', missing: labMissing, minutes: 20 },
-  { name: 'generated', needs: 'product', missing: raMissing, minutes: 30 },
-  { name: 'elixir', needs: 'product', missing: elixirMissing },
+  { name: 'lab', needs: 'product', missing: labMissing, startsNodes: true, minutes: 20 },
+  { name: 'generated', needs: 'product', missing: raMissing, startsNodes: true, minutes: 30 },
+  { name: 'elixir', needs: 'product', missing: elixirMissing, startsNodes: true },
   { name: 'install', missing: () => undefined, downloads: true },
-  { name: 'action', needs: 'product', missing: elixirMissing, downloads: true },
+  { name: 'action', needs: 'product', missing: elixirMissing, downloads: true, startsNodes: true },
   { name: 'page', needs: 'product', missing: editor.chromiumMissing },
-  { name: 'sql', missing: postgresMissing },
+  { name: 'sql', missing: postgresMissing, startsNodes: true },
   { name: 'platforms', missing: platformToolsMissing },
   { name: 'editors', needs: 'product', missing: neovimMissing },
 ];
@@ -67,7 +69,7 @@ export const longFiles: readonly string[] = [
   'test/cli/bytecode.test.ts',
   'test/unit/repository/regular-expressions.test.ts',
   'test/unit/lab/drill/picture/headlines.test.ts',
-  'test/unit/client/webview/wording.test.ts',
+  'test/unit/core/lab/advice.test.ts',
   'test/cli/progress.test.ts',
   'test/unit/design/decide/fitness.test.ts',
   'test/unit/design/code/project.test.ts',

@@ -7,6 +7,7 @@ import {
   DidChangeConfigurationNotification,
   DidChangeWatchedFilesNotification,
   ErrorCodes,
+  FileChangeType,
   type FileEvent,
   type InitializeParams,
   type InitializeResult,
@@ -40,21 +41,17 @@ import {
   fileContextRequest,
   fileStatus,
   lintWorkspace,
-  type OutlookParams,
-  outlookRequest,
   type ProjectReview,
   type ProjectStatus,
   planRequest,
-  type ReleaseSetupParams,
   racesInFile,
-  releaseSetupRequest,
   reviewOfProject,
+  scriptOutlineRequest,
   type TabsParams,
   tabClosed,
   tabsChanged,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
-import { outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
 import { createWorkspace } from '../../core/workspace/workspace';
 import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
@@ -67,6 +64,7 @@ import * as convert from './document/to-protocol';
 import { createOverlayFileSystem } from './files/open-files';
 import { changedFolders, watchers } from './files/watched-files';
 import { createWorkspaceFiles } from './files/workspace-files';
+import { outlineOf } from './lab-files/script-outline';
 import { drillsIn, racesIn } from './lab-files/test-items';
 import { clusterFactsAt } from './project/cluster-facts';
 import { fileContextAt } from './project/file-context';
@@ -240,6 +238,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   documents.listen(connection);
 
   connection.onDidChangeWatchedFiles(({ changes }) => {
+    for (const { uri, type } of changes) if (type === FileChangeType.Deleted) files.deleted(normalizedPathOf(URI.parse(uri)));
     const concerned = changes.map(({ uri }) => fileChanged(uri));
     if (concerned.includes(true)) diagnostics.refresh();
     logRejection(connection, 'Following changed folders', followFolders(changes));
@@ -278,6 +277,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     logRejection(connection, 'Following the tabs', diagnostics.workspace.followRoots());
   });
   connection.onRequest(fileContextRequest, ({ uri }: FileParams) => fileContextAt(uri, workspace, linting));
+  connection.onRequest(scriptOutlineRequest, ({ text }: { readonly text: string }) => outlineOf(extract('mix.exs', text)));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));
   connection.onRequest<ProjectReview, void>(reviewOfProject, (request: FileParams & WorkDoneProgressParams, token: CancellationToken) => {
@@ -298,15 +298,6 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest<ClusterFacts, void>(clusterFactsRequest, (request: ClusterFactsParams, token: CancellationToken) =>
     clusterFactsAt(request, workspace, evidenceOf, token),
-  );
-  connection.onRequest(releaseSetupRequest, async ({ uri, files: changed }: ReleaseSetupParams) => {
-    const folder = normalizedPathOf(URI.parse(uri));
-    return (await releaseSetupAt(workspace, folder, changed)) ?? null;
-  });
-  connection.onRequest(
-    outlookRequest,
-    async ({ uri, files: changed }: OutlookParams) =>
-      (await outlookAt(workspace, rules, normalizedPathOf(URI.parse(uri)), changed, files.yieldIfDue)) ?? null,
   );
   connection.onRequest(planRequest, async ({ call }: { call: string }) =>
     (await import('./project/plan')).answerPlan(call, workspace, files, extract),

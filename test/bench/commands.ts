@@ -1,7 +1,8 @@
 // npm run bench -- commands [--rounds N] [--against CHECKOUT] PATH…
 // Measures what a repeated command saves, as ratios of CPU time, on a copy of each project. `--against` compares a cold `check` with that of
 // another built checkout. Needs GNU time.
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, globSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -63,6 +64,29 @@ function projectRatios(project: string, scratch: string, isLarge: boolean): read
   ];
 }
 
+/** With a warm cache, against the same command without one. The project has a commit, and one file has changed since. */
+function warmRatios(project: string, scratch: string, isLarge: boolean): readonly Ratio[] {
+  const check = (...args: readonly string[]) => measureCommand([process.execPath, cli, 'check', ...args], scratch, project).cpu;
+  const warm = (limit: number, ...args: readonly string[]): Ratio => ({
+    name: `\`${args[0]}\`, against \`--no-cache\``,
+    time: check(...args),
+    base: check(...args, '--no-cache'),
+    limit: isLarge ? limit : undefined,
+  });
+  check();
+  return [warm(0.25, '--diff'), warm(0.7, '--changed-since', 'HEAD')];
+}
+
+function commitAndEdit(project: string): void {
+  const git = (...args: readonly string[]) =>
+    execFileSync('git', ['-c', 'user.name=Bench', '-c', 'user.email=bench@example.com', ...args], { cwd: project });
+  git('init', '--quiet');
+  git('add', '.');
+  git('commit', '--quiet', '--message', 'Base');
+  const files = globSync('{,apps/*/}lib/**/*.ex', { cwd: project }).sort();
+  appendFileSync(path.join(project, files[files.length >> 1] as string), '# An edit.\n');
+}
+
 const median = (numbers: readonly number[]): number => [...numbers].sort((a, b) => a - b)[numbers.length >> 1] ?? Number.NaN;
 
 /** Prints the medians of the rounds, and returns whether all ratios are within their limits. */
@@ -87,7 +111,8 @@ try {
   for (const [at, folder] of (positionals.length > 0 ? positionals : ['examples/tickets']).entries()) {
     const project = copyOfProject(folder, path.join(scratch, String(at)));
     const files = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter((file) => /\.exs?$/.test(file)).length;
-    const measure = () => projectRatios(project, scratch, files >= minFilesOfLargeProject);
+    commitAndEdit(project);
+    const measure = () => [projectRatios, warmRatios].flatMap((ratios) => ratios(project, scratch, files >= minFilesOfLargeProject));
     verdicts.push(report(`${path.basename(folder)}, ${files} files`, measure, console.log));
   }
   process.exitCode = verdicts.every(Boolean) ? 0 : 1;

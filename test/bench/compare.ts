@@ -7,8 +7,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type Cost, copyOfProject, forgetResults, measureCommand, medians } from './cost';
 import { grownProject } from './grown-project';
+import { reportRatio } from './ratio';
 
 const rounds = 5;
+/** In a project with fewer source files, the start of Node takes longer than all of ast-grep's run. */
+const minFilesOfLargeProject = 300;
 const astGrep = '@ast-grep/cli@0.51.4';
 const patterns = [
   ':rpc.call($$$)',
@@ -56,6 +59,9 @@ function compareRuns(project: string, scratch: string, print: (line: string) => 
     const cells = [`${wall.toFixed(2)} s`, `${cpu.toFixed(2)} s`, `${memory.toFixed(0)} MB`, (cpu / other.cpu).toFixed(2)];
     print(name.padEnd(40) + cells.map((cell) => cell.padStart(11)).join(''));
   }
+  const edited = medians(runs.map((run) => run['a function added to one file']));
+  const limit = files.length >= minFilesOfLargeProject ? 1.2 : undefined;
+  reportRatio('after one edit / ast-grep, by the clock', edited.wall, other.wall, 's', limit);
 }
 
 function compareSizes(projectOf: (copies: number) => string, scratch: string, print: (line: string) => void): void {

@@ -21,9 +21,10 @@ export const forgetResults = (scratch: string): void =>
   rmSync(path.join(scratch, 'cache/netsplit/check'), { recursive: true, force: true });
 
 /** Runs a command with its cache in `scratch`. */
-export function measureCommand(command: readonly string[], scratch: string): Cost {
+export function measureCommand(command: readonly string[], scratch: string, cwd?: string): Cost {
   const report = path.join(scratch, 'time');
   const { error, status, stderr } = spawnSync('time', ['-q', '-o', report, '-f', '%e %U %S %M', ...command], {
+    cwd,
     stdio: ['ignore', 'ignore', 'pipe'],
     // Reading extra certificates can slow Node's start, which would flatter every ratio to it.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, XDG_CACHE_HOME: path.join(scratch, 'cache') },

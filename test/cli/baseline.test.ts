@@ -178,3 +178,20 @@ test('each file has the baseline of its nearest configuration', async (t) => {
     /1 finding in the baseline no longer found.*--write-baseline a\/netsplit-baseline/,
   );
 });
+
+test('with one more identical line, the finding says that one of them is new, and names them all', async (t) => {
+  const call = (node: string) => `    :rpc.call(${node}, Shop, :sync, [])\n`;
+  const moduleOf = (...calls: string[]) => `defmodule A do\n  def run(a, b) do\n${calls.join('')}    :ok\n  end\nend\n`;
+  const cwd = directory(t, { 'lib/a.ex': moduleOf(call('a')) });
+  await netsplit(['check', '--write-baseline', name], { cwd });
+  async function messagesWith(...calls: string[]): Promise<string[]> {
+    write(cwd, { 'lib/a.ex': moduleOf(...calls) });
+    const { stdout } = await netsplit(['check', '--baseline', name, '--format', 'json'], { cwd });
+    return JSON.parse(stdout).findings.map(({ message }: { message: string }) => /\w+ of the identical.*/.exec(message)?.[0] ?? 'plain');
+  }
+  assert.deepEqual(await messagesWith(call('a'), call('a')), [
+    'One of the identical lines 3 and 4 is new: the baseline cannot tell which.',
+  ]);
+  assert.match((await messagesWith(call('a'), call('a'), call('a'))).join(), /^2 of the identical lines 3, 4 and 5 are new.*,2 of/);
+  assert.deepEqual(await messagesWith(call('b'), call('a')), ['plain']);
+});

@@ -1,6 +1,6 @@
 /** `check`, `review`, `doctor` and `decide` share one cache, which never changes their results. */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { globSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { formatNames } from '../../cli/src/format/formats';
@@ -8,7 +8,7 @@ import { rules } from '../../core/rules/index';
 import { cacheClearingSource, clusteredApplication, files, inTransaction } from '../support/cross-file';
 import { changingProject, randomFrom } from '../support/random-changes';
 import { watchRules } from '../support/watch-rules';
-import { directory, elapsedSource, netsplit, type Outcome, write } from './netsplit';
+import { directory, elapsedSource, fixableSource, netsplit, type Outcome, read, repository, write } from './netsplit';
 
 const singleton = (name: string) =>
   `defmodule ${name} do\n  use GenServer\n  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})\nend\n`;
@@ -104,6 +104,85 @@ test('another format lints only the files whose edits it lacks, and only once', 
   assert.deepEqual(await lintedBy(pipeFirst, ...formatNames), []);
   await lintedBy(terminalFirst, 'pretty');
   assert.deepEqual(await lintedBy(terminalFirst, 'concise', 'json', 'github'), []);
+});
+
+/** Only after the fix in `remote.ex` does `total.ex` use the result of an RPC. */
+const fixable = {
+  ...edited,
+  'lib/remote.ex': 'defmodule Remote do\n  def count(node), do: :rpc.calll(node, Counts, :all, [], 5_000)\nend\n',
+  'lib/total.ex': 'defmodule Total do\n  def run(node), do: Remote.count(node) + 1\nend\n',
+  'lib/members.ex': fixableSource,
+};
+
+test('--fix and --diff give the same texts and findings with the cache, also where a fix changes the findings of another file', async (t) => {
+  const [cwd, random] = [directory(t, {}), randomFrom(5)];
+  const [change, run] = [changingProject(cwd, fixable, random), cachedRunner(t, cwd)];
+  const texts = () => Object.fromEntries(globSync('**/*.*', { cwd }).map((file) => [file, read(cwd, file)]));
+  async function runAndUndo(...args: readonly string[]) {
+    const before = texts();
+    const outcome = { ...(await run('check', ...args)), texts: texts() };
+    write(cwd, before);
+    return outcome;
+  }
+  assert.doesNotMatch((await run('check', '--format', 'concise')).stdout, /^lib\/total/m);
+  assert.match((await runAndUndo('--fix', '--unsafe-fixes', '--format', 'concise')).stdout, /^lib\/total/m);
+  const done: string[] = [];
+  for (let round = 0; round < 16; round++) {
+    const mode = [['--diff'], ...['concise', 'json', 'sarif'].map((format) => ['--fix', '--format', format])][round % 4];
+    const args = [...mode, '--unsafe-fixes'];
+    const filling = ['concise', 'pretty'][random(2)];
+    await run('check', '--format', filling);
+    done.push(`${args.join(' ')} after ${filling}`);
+    const right = await runAndUndo(...args, '--no-cache');
+    assert.notEqual(right.status, 2, right.stderr);
+    assert.deepEqual(await runAndUndo(...args), right, done.join('\n'));
+    done.push(change());
+  }
+});
+
+test('--diff and --changed-since lint only what the cache lacks, and leave it valid for the files on disk', async (t) => {
+  const cwd = repository(t, edited);
+  const [run, linted] = [cachedRunner(t, cwd), watchRules(t)];
+  write(cwd, { 'lib/elapsed.ex': `# Moved.\n${elapsedSource}` });
+  await run('check', '--format', 'pretty');
+  linted();
+  assert.match((await run('check', '--diff', '--unsafe-fixes')).stdout, /monotonic_time/);
+  assert.deepEqual(linted(), ['lib/elapsed.ex']);
+  await run('check', '--changed-since', 'main');
+  assert.deepEqual(linted(), ['lib/elapsed.ex']);
+  await run('check', '--format', 'pretty');
+  assert.deepEqual(linted(), []);
+});
+
+test('after random changes, --changed-since gives the same result with the cache, also for a rule that reads the old version', async (t) => {
+  const listener = `defmodule Shop.Listener do
+  use GenServer
+  def init(state), do: {Phoenix.PubSub.subscribe(Shop.PubSub, "orders"), state}
+  def handle_info(:paid, state), do: {:noreply, state}
+end
+`;
+  const sender = (message: string) =>
+    `defmodule Shop.Sender do\n  def run, do: Phoenix.PubSub.broadcast(Shop.PubSub, "orders", ${message})\nend\n`;
+  const versionWith = (message: string) => ({
+    ...edited,
+    'lib/listener.ex': listener.replace(':paid', message),
+    'lib/sender.ex': sender(message),
+    'lib/shop/application.ex': clusteredApplication.replace('Shop.Leader', 'Shop.Leader, Shop.Listener, {Task, &Shop.Sender.run/0}'),
+  });
+  const cwd = repository(t, versionWith(':paid'));
+  const [change, run] = [changingProject(cwd, versionWith(':sent'), randomFrom(3)), cachedRunner(t, cwd)];
+  const [check, since] = [
+    ['check', '--format', 'json'],
+    ['--changed-since', 'main'],
+  ];
+  const done: string[] = [];
+  for (let round = 0; round < 12; round++) {
+    if (round % 2 === 0) assert.deepEqual(await run(...check), await run(...check, '--no-cache'), done.join('\n'));
+    const right = await run(...check, ...since, '--no-cache');
+    if (round === 0) assert.match(right.stdout, /in a rolling deploy/);
+    assert.deepEqual(await run(...check, ...since), right, done.join('\n'));
+    done.push(change());
+  }
 });
 
 test('--no-cache writes no cache', async (t) => {

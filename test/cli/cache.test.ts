@@ -151,10 +151,10 @@ test('the cache keeps at most 32 projects, and does not delete unrelated files',
   assert.equal(readdirSync(folder).length, 33);
 });
 
-test('--no-cache, --diff and --fix write no cache, and no cache file is written into the project', async (t) => {
+test('--no-cache writes no cache, and no cache file is written into the project', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsedSource });
-  for (const flag of ['--no-cache', '--diff', '--fix']) assert.notEqual((await run(cwd, flag)).status, 2, flag);
+  assert.notEqual((await run(cwd, '--no-cache')).status, 2);
   assert.equal(existsSync(folder), false);
   await run(cwd);
   assert.equal(readdirSync(folder).length, 1);

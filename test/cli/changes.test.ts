@@ -112,6 +112,31 @@ test('--changed-since reports a second occurrence of an old finding, also with a
   assert.deepEqual(await lines('--baseline', 'known.json'), ['a.ex:13:5:', '']);
 });
 
+test('--changed-since reports the new one of two like findings, wherever it stands', async (t) => {
+  const call = (name: string, callee = 'count') => `  def ${name}(node) do\n    :erpc.call(node, Shelf, :${callee}, [])\n  end\n`;
+  const cwd = repository(t, { 'a.ex': `defmodule A do\n${call('old')}end\n` });
+  const linesAfter = async (...functions: readonly string[]) => {
+    write(cwd, { 'a.ex': `defmodule A do\n${functions.join('')}end\n` });
+    return (await netsplit(['check', '--changed-since', 'HEAD'], { cwd })).stdout.match(/(?<=^a\.ex:)\d+/gm);
+  };
+  assert.deepEqual(await linesAfter(call('new', 'list'), call('old')), ['3']);
+  assert.deepEqual(await linesAfter(call('new'), call('old')), ['3']);
+  assert.deepEqual(await linesAfter(call('old'), call('new')), ['6']);
+  assert.deepEqual(await linesAfter(call('new', 'list'), call('renamed')), ['3']);
+  assert.deepEqual(await linesAfter(call('new', 'list'), call('old', 'edited')), ['3']);
+  assert.equal(await linesAfter(call('renamed', 'edited')), null);
+});
+
+test('--changed-since --fix does not report an old finding below a new one that it has fixed', async (t) => {
+  const comment = '  # netsplit:disable-for-next-line';
+  const old = `${comment} rpc-infinite-timeout\n  def old, do: 1\n`;
+  const added = `${comment} rpc-infinite-timeout, rpc-badrpc-unhandled\n  def new(node), do: :erpc.call(node, Shelf, :count, [])\n`;
+  const cwd = repository(t, { 'a.ex': `defmodule A do\n${old}end\n` });
+  write(cwd, { 'a.ex': `defmodule A do\n${added}${old}end\n` });
+  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['a.ex']);
+  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', '--fix'), []);
+});
+
 test('--changed-since treats findings in a moved file, function or project as old, and those in a copy as new', async (t) => {
   const second = elapsedSource.replace('Elapsed', 'Second').replace('def run', 'def time');
   const cwd = repository(t, { 'app/mix.exs': mix, 'app/lib/old.ex': elapsedSource + second });

@@ -1,6 +1,6 @@
 /** Tests how the command line shows and applies edits with conflicts, and says why a finding has no edit. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, renameSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { applySuggestion } from '../../cli/src/check/apply-suggestion';
@@ -92,9 +92,19 @@ test('an edit never replaces a file, whether or not the project includes it', as
     const { cwd, apply } = await open(t, { 'lib/new/store.ex': '# Mine.\n', '.gitignore': ignored });
     const { status, stderr } = await apply(2, { acceptsConflicts: true });
     assert.equal(status, 2);
-    assert.match(stderr, /would replace `lib\/new\/store\.ex`|store\.ex: exists already/);
+    assert.match(stderr, /would replace `lib\/new\/store\.ex`|store\.ex` cannot be written: the path already exists/);
     assert.deepEqual([read(cwd, 'lib/a.ex'), read(cwd, 'lib/new/store.ex')], [conflictingFiles['lib/a.ex'], '# Mine.\n']);
   }
+});
+
+test('an edit changes no file if it cannot change them all', async (t) => {
+  const { cwd, apply, isUnchanged } = await open(t);
+  const [inside, outside] = [path.join(cwd, 'lib/a.ex'), path.join(directory(t, {}), 'a.ex')];
+  renameSync(inside, outside);
+  symlinkSync(outside, inside);
+  const { status, stderr } = await apply(2, { acceptsConflicts: true });
+  assert.match(stderr, /a symbolic link points outside the project/);
+  assert.deepEqual([status, isUnchanged()], [2, true]);
 });
 
 test('the report and --why list the conflicts', async (t) => {

@@ -310,6 +310,19 @@ export RELEASE_NODE="\${FLY_APP_NAME}-\${FLY_IMAGE_REF##*-}@\${FLY_PRIVATE_IP}"
   assert.match(read(cwd, 'lib/shop/application.ex'), /DNSCluster/);
 });
 
+test('DNSCluster is removed only if its replacement is added without a conflict', async (t) => {
+  const path = 'lib/shop/application.ex';
+  const own = application('', '      {DNSCluster, query: "shop.internal"},\n')[path] ?? '';
+  const doubtful = own.replace(/Supervisor.start_link.*/, 'if Shop.web?(), do: $&, else: Shop.Workers.start_link()');
+  for (const [text, child] of [
+    [own, 'Cluster.Supervisor'],
+    [doubtful, 'DNSCluster'],
+  ] as const) {
+    const cwd = await generated(t, { ...phoenix, [path]: text }, ['ra'], 'kubernetes');
+    assert.deepEqual(read(cwd, path).match(/DNSCluster|Cluster\.Supervisor/g), [child]);
+  }
+});
+
 test('a generated file is the user’s once it is edited', async (t) => {
   const cwd = await generated(t, fresh, ['libcluster'], 'kubernetes');
   const own = [script, 'k8s/shop.yaml'];

@@ -271,7 +271,10 @@ test('doctor tells a shell without IPv6 from servers without it', async (t) => {
   assert.equal(topOf(await causesOf(t, neither, shellLog)), 'likely ipv6-without-inet6');
   assert.equal(topOf(await causesOf(t, onlyServers)), 'certain shell-without-inet6');
   assert.equal(topOf(await causesOf(t, onlyServers, shellLog)), 'likely shell-without-inet6');
-  assert.doesNotMatch(topOf(await causesOf(t, onlyServers, failingLogs['an IPv6 peer']![0])), /inet6/);
+  // The files prove the shell's fault, so it comes before the guesses from a log that says nothing of it.
+  const [ofFiles, ...ofLog] = await causesOf(t, onlyServers, failingLogs['an IPv6 peer']![0]);
+  assert.deepEqual([topOf([ofFiles!]), ofFiles?.evidence.some(({ log }) => log)], ['certain shell-without-inet6', false]);
+  assert.match(topOf(ofLog), /^possible (?!.*inet6)/);
   const illegalHost = `${failingLogs['an illegal IPv6 host']![0]}\n${shellLog}`;
   assert.equal(topOf(await causesOf(t, onlyServers, illegalHost)), 'certain shell-without-inet6');
   assert.ok((await causesOf(t, neither, illegalHost)).some(({ id, likelihood }) => id === 'ipv6-without-inet6' && likelihood === 'likely'));

@@ -1,25 +1,27 @@
 /** Tests what `netsplit drill` prints when a scenario ends. Histories stand in for the nodes. */
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { drill } from '../../cli/src/commands/drill';
 import { openEarlyResults } from '../../cli/src/drill/early-results';
-import { ownFlags } from '../../cli/src/drill/options';
 import { labCommand } from '../../cli/src/lab/command';
 import { sharedLabFlags } from '../../cli/src/lab/flags';
-import { rewordEventForEditor } from '../../client/src/lab/events';
+import { labOptions } from '../../core/lab/options';
 import type { DrillHistory } from '../../lab/history/drill';
 import { defaultModelConfig, failureCases } from '../support/drill-headlines';
 import { historyOf } from '../support/drill-model';
 import { directory, fixture, fixtures, inProcess, mix, read } from './netsplit';
 
 /** Shows the result of each scenario of a history, as a run would. */
-function replay(history: DrillHistory, cwd: string, ...args: readonly string[]) {
+const replay = (history: DrillHistory, cwd: string, ...args: readonly string[]) => replayWith({}, history, cwd, args);
+
+function replayWith(env: object, history: DrillHistory, cwd: string, args: readonly string[]) {
   const command = labCommand({
     name: 'drill',
     help: '',
-    flags: { ...ownFlags, ...sharedLabFlags },
+    flags: { ...labOptions.drill, ...sharedLabFlags },
     async run(parsed, host, context) {
       const early = openEarlyResults(parsed, host, context.project.requireRoot(), context);
       for (const [cluster, { events }] of history.clusters.entries())
@@ -28,7 +30,7 @@ function replay(history: DrillHistory, cwd: string, ...args: readonly string[]) 
       return 0;
     },
   });
-  return inProcess(command, args, cwd);
+  return inProcess(command, args, cwd, false, env);
 }
 
 const ledger: DrillHistory = JSON.parse(read(fixtures, 'drill/history-1.json')).drills[0];
@@ -69,8 +71,7 @@ test("a drill that watches nothing of the user's says so once, after its first s
   assert.doesNotMatch((await replay(busy, cwd)).stderr, /So far/);
 
   const phoenix = directory(t, { 'mix.exs': mix, 'mix.lock': '%{"phoenix": {}}' });
-  const [first = ''] = (await replay(idle, phoenix, '--format', 'events')).stdout.split('\n');
-  const inEditor = JSON.stringify(rewordEventForEditor(JSON.parse(first), { tool: 'drill', args: [] }));
+  const inEditor = (await replayWith({ NETSPLIT_FRONT_END: 'editor' }, idle, phoenix, ['--format', 'events'])).stdout;
   assert.match(inEditor, /Run the tests on two nodes/);
   assert.doesNotMatch(inEditor, /--[a-z]/);
 });

@@ -39,8 +39,11 @@ test('a history of version 1 is reported in every format, without Elixir', async
   assert.match(stdout, /^ +8\.0 s +a is killed$/m);
   assert.match(stdout, /^ {2}The drill waited 12\.1 s for recovery\. Use --settle to wait longer\.$/m);
   assert.match(stdout, /^ {2}scenario: kill \(1 of 1 run\)$/m);
-  assert.match(stdout, /^ledger: 3 nodes, split 2 \| 1\n {2}boot +passed +8\.0 s\n {2}kill +failed +13\.2 s {2}1 of 1 run\nWatched/m);
-  assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\.\nTimeline: out\.html\n$/);
+  assert.match(
+    stdout,
+    /^ledger: 3 nodes, split 2 \| 1\n {2}passed +boot +8\.0 s\n {2}failed +kill +13\.2 s {2}Ledger.+\(1 of 1 run\)\nWatched/m,
+  );
+  assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\. Timeline: out\.html\n$/);
 
   const { version, findings, drills, summary } = JSON.parse(read(cwd, 'out.json'));
   const { rule, path: file, line, scenario, runs, drills: ids } = findings[0].drill;
@@ -147,7 +150,7 @@ test('a drill that stopped early exits with 2 and writes no baseline, but a skip
   });
   assert.match(
     (await run(cwd, ['--render', 'unstarted.json', '--verbose'])).stdout,
-    /kill +not run +no time\.\n\nInconclusive: .*no time\. 2 scenarios: 2 not run/,
+    /not run +kill +no time\.\n\nInconclusive: .*no time\. 2 scenarios: 2 not run/,
   );
   const excused = await run(cwd, ['--render', 'skipped.json']);
   assert.equal(excused.status, 0, excused.stderr);

@@ -5,9 +5,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import test from 'node:test';
-import { flagNameOfArgument, toCommandLineFlags, toolInputSchemas } from '../../cli/src/assistant/arguments';
-import { verifyAnswer } from '../../cli/src/assistant/verify-answer';
-import { rewordForTool, rewordReportAdvice } from '../../cli/src/assistant/wording';
+import { toCommandLineFlags, toolInputSchemas } from '../../cli/src/assistant/arguments';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
@@ -306,86 +304,25 @@ test('review_cluster returns evidence on request, and doctor returns the probe s
 });
 
 test('the arguments of race, drill and verify map to CLI flags', () => {
-  for (const tool of ['race', 'drill', 'verify'] as const)
+  for (const tool of ['race', 'drill', 'verify'] as const) {
+    const names = Object.keys(toolInputSchemas[tool].shape);
+    const flagOf = (name: string) => toCommandLineFlags(tool, { [name]: 1 })[0]?.slice(2, -2) ?? '';
     assert.deepEqual(
-      Object.keys(toolInputSchemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagNameOfArgument(name))),
-      ['files', 'wait'],
+      names.filter((name) => !flagsOfCommands[tool]?.includes(flagOf(name))),
+      ['files', 'wait', 'path'],
     );
-  assert.deepEqual(
-    toCommandLineFlags({ tests: false, offline: true, save: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' }),
-    ['--no-tests', '--offline', '--split=3,2', '--node-name=a@x', '--node-name=b@x', '--root-cause=--fix'],
-  );
-  assert.deepEqual(toCommandLineFlags({ tests: true, setup: '' }), []);
-});
-
-test('CLI commands and flags in advice are reworded as MCP tools and arguments', () => {
-  for (const [tool, text, expected] of [
-    ['drill', 'Use --settle to wait longer.', 'Use `settle` to wait longer.'],
-    ['drill', 'Try --scenario boot-together --repeat 10.', 'Try `scenarios: ["boot-together"], repeat: 10`.'],
-    ['race', 'Use --node-name a@x.y --node-name b@x.y --nodes 2, or not.', 'Use `nodeNames: ["a@x.y","b@x.y"], nodes: 2`, or not.'],
-    [
-      'race',
-      "Or: netsplit race --call 'A.put(1, 2)' --observe 'A.get()'.",
-      'Or: `race` with `calls: ["A.put(1, 2)"], observe: "A.get()"`.',
-    ],
-    ['race', '3 more, which --format json lists.', '3 more.'],
-    ['drill', '  … and 3 more, which --verbose lists.', '  … and 3 more.'],
-    ['verify', '3 more, which `--verbose` lists.', '3 more.'],
-    ['drill', '  Shop.add/2: --explore-without names it', '  Shop.add/2: `exploreWithout` names it'],
-    ['check', '`--unsafe-fixes` applies it.', '`--unsafe-fixes` (only on the user’s command line) applies it.'],
-    ['race', 'Use --database-host db.local.', 'Use --database-host db.local (only on the user’s command line).'],
-    ['verify', '`--no-tests` verifies without.', '`tests: false` verifies without.'],
-    ['verify', 'Race it with --call.', 'Race it with `race` with `calls`.'],
-    ['check', 'See `netsplit explain pg-misuse`.', 'See `explain_rule` with `rule: "pg-misuse"`.'],
-  ] as const)
-    assert.equal(rewordForTool(text, tool), expected);
-});
-
-test('the user’s text and the flags of other programs are not reworded', () => {
-  for (const text of [
-    'Run `mix shop.seed --repeat 3`, with `--sname` or --constructor.',
-    '"uses \\" --nodes and `netsplit race`" was never true.',
-    'The setup fails.\n\n    Pass --nodes 3.',
-    '```elixir\n# `netsplit drill` --nodes\n```',
-    'a--nodes',
-    'all --nodes raised.',
-  ])
-    assert.equal(rewordForTool(text, 'drill', { always: 'all --nodes' }), text);
-  const text = 'Use --settle.';
-  const quoted = { name: text, message: text, steps: [{ text }], edits: [{ after: text }], details: [`It crashed: ${text}`] };
-  assert.deepEqual(
-    rewordReportAdvice({ ...quoted, reasons: [{ message: text }] }, (each) => rewordForTool(each, 'drill')),
-    { ...quoted, reasons: [{ message: 'Use `settle`.' }] },
-  );
-});
-
-test('advice is reworded in the reason for an unraced write, and after a made-up call with a map', () => {
-  const report = { detail: 'Race it with --call.', details: ['It followed Shop.add(%{id: 1}), which --explore made up.'] };
-  assert.deepEqual(
-    rewordReportAdvice(report, (text) => rewordForTool(rewordForTool(text, 'race'), 'drill')),
-    { detail: 'Race it with `calls`.', details: ['It followed Shop.add(%{id: 1}), which `explore` made up.'] },
-  );
-});
-
-test('verify ends with the next step for its verdict, without accept_unavailable where that cannot help', () => {
-  for (const [verdict, reasonKinds, expected] of [
-    ['worse', ['worse'], /\nChange the fix, .* again\.$/],
-    ['not-fixed', ['not-fixed'], /\nChange the fix, .* again\.$/],
-    ['not-reproduced', ['unknown'], /\nRemove what made it inconclusive/],
-    ['not-reproduced', [], /`against`\. Otherwise, first make the race or drill file fail/],
-  ] as const) {
-    const reasons = reasonKinds.map((kind) => ({ kind, message: 'A reason.' }));
-    assert.match(verifyAnswer({ verdict, conclusion: '', reasons, against: { ref: 'HEAD' }, checks: [] }, ''), expected);
   }
-});
-
-test('flags in lab messages have tool arguments, except what only the user may allow, --explore-list and --history', () => {
-  const left = messagesIn('lab').flatMap(({ file, text }) => {
-    const tool = (['verify', 'race'] as const).find((name) => file.includes(name)) ?? 'drill';
-    const flags = text.includes(' ') ? (rewordForTool(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
-    return flags.filter((flag) => flagsOfCommands[tool]?.includes(flag));
-  });
-  assert.deepEqual([...new Set(left)].sort(), ['allow-host', 'allow-program', 'allow-write', 'database-host', 'explore-list', 'history']);
+  const request = { tests: false, offline: true, write: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' };
+  assert.deepEqual(toCommandLineFlags('verify', request), [
+    '--no-tests',
+    '--root-cause=--fix',
+    '--split=3,2',
+    '--node-name=a@x',
+    '--node-name=b@x',
+    '--offline',
+  ]);
+  assert.deepEqual(toCommandLineFlags('verify', { tests: true, rootCause: '' }), []);
+  assert.deepEqual(toCommandLineFlags('race', { findFixes: true }), ['--diff']);
 });
 
 test('explain_rule mentions no CLI command that has an MCP tool', async (t) => {

@@ -68,8 +68,8 @@ export async function netsplit(args: readonly string[], run: RunOptions & Pick<C
 }
 
 /** Runs a command in-process, without colours and with its cache in `cwd`. Notes on stderr lack the `netsplit: ` prefix. */
-export function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false): Promise<Outcome> {
-  const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
+export function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false, more = {}): Promise<Outcome> {
+  const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache'), ...more };
   return call(command.run, args, { cwd, env, isTTY, noteText: (message) => `${message}\n` });
 }
 

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
 import { lexer, walkTokens } from 'marked';
+import { reviewOf } from '../../cli/src/commands/review';
+import { openWorkspace } from '../../cli/src/lint/open-workspace';
+import { documentOf } from '../../core/review/document';
 import type { Review } from '../../core/review/review';
+import { reviewHtml } from '../page/samples';
 import { assertBrief } from '../support/brief';
 import { cleanSource, directory, mix, netsplit } from './netsplit';
 
@@ -435,4 +439,13 @@ test('a path dependency that a function of mix.exs builds is read', async (t) =>
     scope.pathDependencies.map(({ name, isRead }) => [name, isRead]),
     [['core', true]],
   );
+});
+
+test('the drill of a copy is a command in JSON, and a file on the page', async () => {
+  const root = path.resolve('test/fixtures/projects/state-by-broadcast');
+  const json = await review(root, '--format', 'json');
+  assert.match(json, /"command": "netsplit drill --write 'Depot.Recalls.recall\(i\)'/);
+  assert.doesNotMatch(json, /drillFile|no write is lost/);
+  const reviewed = await reviewOf(root, { cwd: root, note: assert.fail }, await openWorkspace(root, [root]));
+  assert.match(reviewHtml(documentOf(reviewed)), /scenarios \[:cut\]\n {2}write Depot.Recalls.recall\(i\)\n/);
 });

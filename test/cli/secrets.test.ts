@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { serialize } from 'node:v8';
+import { deserialize, serialize } from 'node:v8';
 import { directory, netsplit, write } from './netsplit';
 
 const project = {
@@ -52,6 +52,51 @@ test('no command stores or prints one, and each gives the answer that it gives w
     assert.equal(/tell7tale\d+/.exec(readFileSync(path.join(folder, name), 'latin1').replaceAll('\0', ''))?.[0], undefined, name);
 });
 
+test('a secret that is a plain word is not stored with an edit or a search', async (t) => {
+  const source = `defmodule Shop do
+  def join(node) do
+    Node.set_cookie(:monster)
+    Node.connect(node)
+    :rpc.call(node, Shop.Shelf, :count, [[password: "hunter"]]) + 1
+  end
+
+  def pay(id, amount) do
+    wallet = Shop.Repo.get!(__MODULE__, id)
+    Shop.Bank.note(amount, password: "letmein")
+    Shop.Repo.update(Ecto.Changeset.change(wallet, balance: wallet.balance - amount))
+  end
+end
+`;
+  const [cwd, home] = [directory(t, { 'mix.exs': project['mix.exs'], 'lib/shop.ex': source }), directory(t, {})];
+  const check = (...args: readonly string[]) =>
+    netsplit(['check', '--strict', '--format', 'pretty', '--verbose', ...args], { cwd, env: { XDG_CACHE_HOME: home } });
+  const right = await check('--no-cache');
+  assert.match(right.stdout, /suggestion with conflicts/);
+  assert.deepEqual([await check(), await check()], [right, right]);
+  const folder = path.join(home, 'netsplit/check');
+  const stored = readFileSync(path.join(folder, readdirSync(folder)[0]), 'latin1').replaceAll('\0', '');
+  assert.equal(/monster|hunter|letmein/.exec(stored)?.[0], undefined);
+});
+
+test('a file that searches the project for a secret is cached without it, and sees a later match', async (t) => {
+  const stock = 'defmodule Stock do\n  def count(node), do: Tell7tale.call(node) + 1\nend\n';
+  const holder = (comment: string) => ({ 'lib/keys.ex': `${comment}defmodule Keys do\n  @api_key "Tell7tale"\nend\n` });
+  const wrapper = 'defmodule Tell7tale do\n  def call(node), do: :rpc.call(node, M, :f, [], :infinity)\nend\n';
+  for (const comment of ['', '# The secret is in a changed file.\n']) {
+    const [cwd, home] = [directory(t, { 'mix.exs': project['mix.exs'], 'lib/stock.ex': stock, ...holder('') }), directory(t, {})];
+    const check = (...args: readonly string[]) => netsplit(['check', '--strict', ...args], { cwd, env: { XDG_CACHE_HOME: home } });
+    await check();
+    const folder = path.join(home, 'netsplit/check');
+    const stored = deserialize(readFileSync(path.join(folder, readdirSync(folder)[0])).subarray(33));
+    assert.ok(stored.results.get('lib/stock.ex').has('candidates'));
+    assert.doesNotMatch(stored.graph.strings.join(), /Tell7tale/);
+    write(cwd, { ...holder(comment), 'lib/wrapper.ex': wrapper });
+    const right = await check('--no-cache');
+    assert.match(right.stdout, /^lib\/stock/m);
+    assert.deepEqual(await check(), right);
+  }
+});
+
 test("the first run removes the cache files of 0.8.0, and keeps other projects' new ones", async (t) => {
   const home = directory(t, {});
   const folder = path.join(home, 'netsplit/check');
@@ -65,4 +110,26 @@ test("the first run removes the cache files of 0.8.0, and keeps other projects' 
     readdirSync(folder).map((name) => name.includes(digest)),
     [false, false],
   );
+});
+
+test('a secret without quotes or digits, or with a space, is neither quoted from YAML nor stored', async (t) => {
+  const compose = `services:
+  shop:
+    build: .
+    deploy:
+      replicas: 2
+    environment:
+      - "SMTP_PASSWORD=correct telltale"
+      - RELEASE_DISTRIBUTION=sname
+      - db_password=telltale
+      - RELEASE_NODE=shop@10.0.0.1
+      - RELEASE_COOKIE=other telltale
+`;
+  const [cwd, home] = [directory(t, { ...project, 'rel/env.sh.eex': '', 'fly.toml': '', 'compose.prod.yaml': compose }), directory(t, {})];
+  const { stdout } = await netsplit(['check', '--strict', '--format', 'pretty', '--verbose'], { cwd, env: { XDG_CACHE_HOME: home } });
+  assert.match(stdout, /db_password=\*{8}\n/);
+  assert.doesNotMatch(stdout, /telltale/);
+  const folder = path.join(home, 'netsplit/check');
+  for (const name of readdirSync(folder))
+    assert.doesNotMatch(readFileSync(path.join(folder, name), 'latin1').replaceAll('\0', ''), /telltale/);
 });

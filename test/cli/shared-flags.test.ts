@@ -94,6 +94,10 @@ test('an output flag replaces only an empty file, or its own kind of output', as
   const finding = 'warning[quorum-half]: Half of the nodes are no quorum.';
   const others = {
     'README.md': '## Netsplit\n\nWe run it in CI.\n',
+    'audit.txt': 'Audit of March\n\nWe read the invoices.\n\nNo findings.\n',
+    'build.log': 'Compiled.\n3 warnings. Fix them by Friday.\n',
+    'pump.txt': 'Inconclusive: the nodes may be slow.\n',
+    'fire.txt': 'Minutes\n\nThe drill failed.\nWe meet again in May.\n',
     'robots.txt': 'User-agent: *\n',
     'todo.txt': `Fix this:\n\n${finding}\n\n1 warning in 3 files.\n`,
     'notes.log': `lib/a.ex:1:1: ${finding.replace(':', '')}\nAsk about that one.\n`,
@@ -128,8 +132,18 @@ test('--output-file replaces the report of each command and format, with and wit
   ];
   for (const [name, args] of runs) {
     assert.doesNotMatch((await run(name, `${args} ${files}`, cwd)).stderr, /does not replace/, `before ${name} ${args}`);
-    // Earlier releases wrote no such line, so their reports must be recognised without it.
-    for (const format of ['pretty', 'markdown']) assert.doesNotMatch(read(cwd, `${format}.out`), /Written by Netsplit/, `${name} ${args}`);
+    for (const format of ['pretty', 'markdown']) {
+      const report = read(cwd, `${format}.out`);
+      // Earlier releases wrote no such line, so their reports must be recognised without it wherever the form is certain.
+      if (format === 'markdown' || name === 'check' || /^\S+(?: certain)?\[/.test(report))
+        assert.doesNotMatch(report, /Written by Netsplit/, `${name} ${args}`);
+      const lines = report.split('\n');
+      const inside = ['Ask Ana.', '\n  Ask Ana.\n'].map((note) => lines.toSpliced(2, 0, note).join('\n'));
+      for (const edited of [`${report}Ask Ana.\n`, `${report}\nAsk Ana.\n`, `Ask Ana.\n\n${report}`, ...inside]) {
+        write(cwd, { 'notes.out': edited });
+        assert.match((await run('check', 'clean --output-file json:notes.out', cwd)).stderr, /does not replace/, edited);
+      }
+    }
     for (const format of formatNames) write(cwd, { [`${format}.out`]: read(cwd, `${format}.out`).replaceAll('\n', '\r\n') });
   }
 });

@@ -121,6 +121,8 @@ test('--apply-suggestion writes nothing for an invalid location, choice or flag 
     ['counter.ex', /`--apply-suggestion counter\.ex`: expected PATH:LINE/],
     ['counter.ex:6 --choice 3', /has only 2 suggestions/],
     ['counter.ex:6 --fix', /cannot be combined with `--fix`/],
+    ['counter.ex:6 --output-file json:out.json', /cannot be combined with `--output-file`/],
+    ['counter.ex:6 --write-baseline known.json', /cannot be combined with `--write-baseline`/],
   ];
   await Promise.all(
     mistakes.map(async ([args, message]) => {

@@ -1,12 +1,13 @@
 /** Tests how `netsplit drill --from-tests` reports lab results, and how `check` and `review` treat its disable comment. */
+
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { twoNodesAnswer } from '../../cli/src/assistant/two-nodes-answer';
 import { drill } from '../../cli/src/commands/drill';
 import { editsFor } from '../../cli/src/drill/from-tests/fix';
 import { reportTestDrill } from '../../cli/src/drill/from-tests/report';
 import { formatNames } from '../../cli/src/format/formats';
 import { labCommand } from '../../cli/src/lab/command';
+import { paint } from '../../cli/src/lab/paint';
 import type { StoreFailure, TestDrillReport } from '../../lab/two-nodes/result';
 import { twoNodesProject as files } from '../support/two-nodes-project';
 import { directory, inProcess, netsplit, read } from './netsplit';
@@ -38,12 +39,12 @@ const plans: StoreFailure = {
   use: 'cache',
 };
 
-const tests = { ran: 9, onTwoNodes: 2, failing: [], inconclusive: [], notRun: 0 };
+const tests = { ran: 9, onTwoNodes: 2, passed: 0, tagged: 0, failing: [], inconclusive: [], notRun: 0 };
 const passed = { ...plans.store, status: 'passed' } as const;
 
 function report(root: string, { failures = [], stores = [], ...rest }: Partial<TestDrillReport>, ...args: string[]) {
   const failed = failures.map(({ store }) => ({ ...store, status: 'failed' as const }));
-  const ran = { root, failures, stores: [...stores, ...failed], tests, notes: [], ...rest };
+  const ran = { root, failures, stores: [...stores, ...failed], crashes: [], unexplained: [], tests, notes: [], ...rest };
   const command = labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(ran, ...given) });
   return inProcess(command, ['--from-tests', ...args], root);
 }
@@ -56,7 +57,7 @@ test('each kind of drill replaces only its own entries of a baseline', async (t)
   const root = directory(t, files);
   const flags = ['--write-baseline', 'known.json'];
   await report(root, { failures: [codes] }, ...flags);
-  const nothing = { root, failures: [], stores: [passed], tests, notes: [] };
+  const nothing = { root, failures: [], crashes: [], unexplained: [], stores: [passed], tests, notes: [] };
   await inProcess(labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(nothing, ...given) }), flags, root);
   assert.match(read(root, 'known.json'), /drill-state-on-one-node/);
   await report(root, nothing, '--shard=1/2', ...flags);
@@ -83,8 +84,8 @@ test("a failure report shows steps by node, advice, each store's result, the ver
   failed  the ETS table :codes (lib/shop.ex:3)
   passed  the ETS table :plans (lib/plans.ex:2)
 
-1 of 2 stores failed on two nodes. 2 of 9 tests ran there.
-After your fix, run \`netsplit drill --from-tests test/codes_test.exs\`.
+1 of 2 stores failed on two nodes.
+2 of 9 tests ran on two nodes. After your fix, run \`netsplit verify --from-tests\`.
 `,
   );
 });
@@ -98,7 +99,19 @@ test('every format has the finding, and a baseline hides it without calling that
     json.findings[0].related.map(({ path }: { path: string }) => path),
     ['lib/codes.ex', 'lib/shop.ex', 'test/codes_test.exs'],
   );
-  assert.match(twoNodesAnswer(json, ''), /^lib\/codes\.ex:2: error.*2\. node b: redeem\? misses.*Remedy: .*1 store failed/s);
+  const ran = {
+    root,
+    failures: [codes],
+    stores: [{ ...codes.store, status: 'failed' as const }],
+    crashes: [],
+    unexplained: [],
+    tests,
+    notes: [],
+  };
+  const command = labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(ran, ...given) });
+  const events = await inProcess(command, ['--from-tests', '--format=events'], root, false, { NETSPLIT_FRONT_END: 'assistant' });
+  const answer = paint(JSON.parse(events.stdout).view);
+  assert.match(answer, /^lib\/codes\.ex:2: error.*2\. node b: redeem\? misses.*remedy: .*1 store failed.*run `verify` with `fromTests/s);
   await report(root, { failures: [codes] }, '--write-baseline=known.json');
   const { status, stdout } = await report(root, { failures: [codes] }, '--baseline=known.json');
   assert.equal(status, 0);
@@ -106,7 +119,7 @@ test('every format has the finding, and a baseline hides it without calling that
 });
 
 test('a run in which no store was used across nodes is not called a pass, and groups failing tests by reason', async (t) => {
-  const failing = ['no Redis\nstack', 'no Redis', 'a', 'b', 'c'].map((reason) => ({ ...codes.test, reason }));
+  const failing = ['no Redis\nstack', 'no Redis', 'a', 'b', 'c'].map((reason) => ({ ...codes.test, reason, stack: [] }));
   const inconclusive = [{ ...codes.test, reason: 'it exits' }];
   const stores = [{ ...codes.store, status: 'not-crossed' as const }];
   const { status, stdout } = await report(directory(t, files), { stores, tests: { ...tests, failing, inconclusive } });
@@ -121,7 +134,44 @@ test('a run in which no store was used across nodes is not called a pass, and gr
 test('a store that only its own socket reads is not said to have no reader', async (t) => {
   const stores = [{ ...codes.store, status: 'not-crossed' as const, reason: 'one socket' }];
   const { stdout } = await report(directory(t, files), { stores });
-  assert.match(stdout, /: one socket\n.*Nothing was checked on two nodes: the tests read node-local state back only in the LiveView/s);
+  assert.match(stdout, /: one socket\n.*Nothing was checked on two nodes: no test reads on one node what the other/s);
+});
+
+const unexplained = {
+  test: codes.test,
+  error: 'no',
+  message: 'It fails.',
+  place: codes.test,
+  steps: codes.steps,
+  stack: ['Shop.redeem/1'],
+};
+
+test('a failure without a store exits by its cause, and the next step is verify', async (t) => {
+  const root = directory(t, files);
+  const crash = {
+    ...unexplained,
+    blame: 'application',
+    rule: 'drill-crash-on-two-nodes',
+    severity: 'error',
+    place: at('codes', 3),
+  } as const;
+  const [unknown, local] = [{ ...unexplained, blame: 'unknown' } as const, { ...unexplained, blame: 'test' } as const];
+  const crashed = await report(
+    root,
+    { crashes: [crash], unexplained: [unknown] },
+    ...formatNames.map((name) => `--output-file=${name}:out.${name}`),
+  );
+  assert.equal(crashed.status, 1);
+  assert.match(crashed.stdout, /node b.*at Shop\.redeem\/1.*2 tests failed on two nodes.*run `netsplit verify --from-tests`\.\n$/s);
+  for (const name of formatNames) assert.match(read(root, `out.${name}`), /drill-crash-on-two-nodes/, name);
+  assert.equal((await report(root, { unexplained: [unknown], stores: [passed] })).status, 2);
+  assert.equal((await report(root, { unexplained: [local] })).status, 0);
+});
+
+test('if no test ran on two nodes, the last line says which to write', async (t) => {
+  const { status, stdout } = await report(directory(t, files), { tests: { ...tests, onTwoNodes: 0 } });
+  assert.equal(status, 0);
+  assert.match(stdout, /\nNo test ran on two nodes\. Write a test in which one visitor .*\n$/);
 });
 
 test('a stopped run exits with 2, unless it has a finding or ran out of time after a pass', async (t) => {
@@ -153,7 +203,7 @@ test('an edit from check is offered, and once proven is printed by --diff or wri
   const root = directory(t, files);
   assert.match(
     (await report(root, { failures: [codes, plans] })).stdout,
-    /--fix` tries an edit for the ETS table :plans.* your own fix, run `netsplit drill --from-tests test\/codes_test\.exs`/,
+    /--fix` tries an edit for the ETS table :plans.* your own fix, run `netsplit verify --from-tests`/,
   );
   const [edit = assert.fail()] = await editsFor(plans, root, new Map(), assert.fail);
   const failures = [codes, { ...plans, fix: { status: 'proven', edit, proof: 'It passes.', turn: 0, tried: [] } as const }];
@@ -195,5 +245,8 @@ test('check and review respect the intentionally-local comment, for that store o
 
 test('a passing run notes that no partition was tested', async (t) => {
   const { stdout } = await report(directory(t, files), { stores: [passed] });
-  assert.match(stdout, /1 store passed.*\nNo partition was tried: `netsplit drill --scenario cut`.*what a deploy loses\.\n$/);
+  assert.match(
+    stdout,
+    /1 store passed.*\n2 of 9 tests ran on two nodes\. No partition was tried: `netsplit drill --scenario cut`.*what a deploy loses\.\n$/,
+  );
 });

@@ -1,4 +1,5 @@
 /** What `netsplit verify` does before and after its runs, without Elixir. */
+
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -8,6 +9,7 @@ import { labCommand } from '../../cli/src/lab/command';
 import { verifyFlags } from '../../cli/src/verify/options';
 import { reportVerdict } from '../../cli/src/verify/report';
 import type { RaceFailure } from '../../lab/race/result';
+import { wordingOf } from '../../lab/race/wording';
 import type { VerifyRun, VersionResults } from '../../lab/verify/result';
 import { cleanSource, directory, git, inProcess, mix, repository, write } from './netsplit';
 
@@ -39,7 +41,7 @@ test('turning off the rule of a failure is no fix, and fails in JUnit', async (t
     rule: 'race-not-serializable',
     severity: 'error',
     kind: 'state',
-    message: 'Two holders.',
+    ...wordingOf('Two holders'),
     place: { path: 'lib/shop.ex', line: 2 },
     nodes: 1,
     calls: { a: 'Shop.take/0', b: 'Shop.take/0' },

@@ -75,6 +75,30 @@ const cases: readonly [title: string, files: Record<string, string>, line: strin
     'lib/a.ex:3',
     /rpc-infinite-timeout: not reported.*\n.*:3: It yields to rpc-in-loop/,
   ],
+  [
+    'what would keep the strict profile from reporting it',
+    {
+      'lib/a.ex':
+        'defmodule Page do\n use Phoenix.LiveView\n def handle_event(id, from, _), do: File.cp!(from, Path.join(~s(static), id))\nend\n',
+      '.netsplit.json': '{"cluster": true}',
+    },
+    'lib/a.ex:3',
+    /upload-on-one-node: not reported.*\n.*`--strict` would not report it either\. The file lacks the keywords/,
+  ],
+  [
+    'the other line that the strict profile reports',
+    { 'lib/a.ex': inModule('Node.spawn(id, Shop, :go, [])\n :ok') },
+    'lib/a.ex:4',
+    /lib\/a\.ex:3: Only the strict profile reports it, and at this place/,
+  ],
+  [
+    'the miss that a fill of a cache follows',
+    {
+      'lib/a.ex': inModule('with nil <- :persistent_term.get(:shop, nil) do\n :persistent_term.put(:shop, Shop.Repo.get(Plan, id))\n end'),
+    },
+    'lib/a.ex:4',
+    /cache-cleared-on-one-node: not reported.*\n {2}It fills the cache after a lookup/,
+  ],
   ['the profile', { 'lib/a.ex': inModule('Node.spawn(id, Shop, :go, [])\n :ok') }, 'lib/a.ex:3', /Only the strict profile reports it/],
 ];
 

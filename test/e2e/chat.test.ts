@@ -86,7 +86,7 @@ async function send(calls: Script['calls'], meanwhile?: () => Promise<void>): Pr
 async function goToFinding(file: string): Promise<void> {
   await workbench.open(file);
   // The underline lies behind the text, and the cursor may cover it too.
-  await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().click({ force: true });
+  await workbench.caretAt(workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first());
 }
 
 async function assertNotOffered(file: string): Promise<void> {
@@ -119,7 +119,7 @@ const suspicionAt = (line: number) => workbench.problems().filter({ hasText: new
 step('without a change, Review My Changes says so, and offers the list, whose button passes all its files', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await workbench.page.getByRole('tab', { name: /^Source Control/ }).click();
-  await workbench.page.locator('.scm-view').hover();
+  await workbench.page.locator('.scm-view:not(.scm-history-view)').hover();
   await workbench.page.getByRole('button', { name: 'Review My Changes with the Assistant' }).click();
   await workbench.messages().filter({ hasText: 'Nothing is uncommitted' }).getByRole('button', { name: 'List the Files' }).click();
   await shown().getByRole('link', { name: 'Review them with the assistant' }).click();
@@ -218,22 +218,26 @@ step('a suspicion follows an edit above it, also into the investigation', async 
   assert.match(await takeChatInput(), /lib\/mailer\.ex:4: \*\*Twice.*```$/s);
 });
 
-step('Review This File saves the file; a suspicion goes when it is dismissed or its line changes, but not with other lines', async () => {
-  await workbench.open('mailer.ex');
-  await workbench.quickFix('Dismiss');
-  await squiggle().waitFor({ state: 'detached' });
-  await workbench.run('Netsplit: Review This File with the Assistant');
-  assert.match((await send(marking(suspected))).text, /Review this file.*\nlib\/mailer\.ex\n.*report nothing in it.*No child list/s);
-  assert.equal(readFileSync(path.join(folder, 'lib/mailer.ex'), 'utf8'), `\n${mailer}`);
-  await suspicionAt(4).waitFor();
-  writeProject({ 'lib/mailer.ex': `# a\n# b\n${mailer}# c\n` }, folder);
-  await suspicionAt(5).click();
-  await workbench.open('mailer.ex');
-  for (const key of ['End', '!']) await workbench.page.keyboard.press(key);
-  await squiggle().waitFor({ state: 'detached' });
-  await workbench.run('File: Revert File');
-  await workbench.run('View: Toggle Panel Visibility');
-});
+step(
+  'Review This File asks to save the file; a suspicion goes when it is dismissed or its line changes, but not with other lines',
+  async () => {
+    await workbench.open('mailer.ex');
+    await workbench.quickFix('Dismiss');
+    await squiggle().waitFor({ state: 'detached' });
+    await workbench.run('Netsplit: Review This File with the Assistant');
+    await workbench.page.locator('.monaco-dialog-box').getByRole('button', { name: 'Save and Continue' }).click();
+    assert.match((await send(marking(suspected))).text, /Review this file.*\nlib\/mailer\.ex\n.*report nothing in it.*No child list/s);
+    assert.equal(readFileSync(path.join(folder, 'lib/mailer.ex'), 'utf8'), `\n${mailer}`);
+    await suspicionAt(4).waitFor();
+    writeProject({ 'lib/mailer.ex': `# a\n# b\n${mailer}# c\n` }, folder);
+    await suspicionAt(5).click();
+    await workbench.open('mailer.ex');
+    for (const key of ['End', '!']) await workbench.page.keyboard.press(key);
+    await squiggle().waitFor({ state: 'detached' });
+    await workbench.run('File: Revert File');
+    await workbench.run('View: Toggle Panel Visibility');
+  },
+);
 
 step('a finding with a fix does not offer the assistant', () => assertNotOffered('tally.ex'));
 

@@ -1,6 +1,7 @@
 /** Helpers to locate the design page and to wait for the files that it writes. */
 import { existsSync, readFileSync, watch } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { FrameLocator, Locator } from 'playwright-core';
 import { folder, workbench } from './window';
 
@@ -31,6 +32,11 @@ export function previewButton(name: 'Apply' | 'Discard'): Locator {
   return workbench.preview.locator(`#${name.toLowerCase()}`);
 }
 
+export async function untilRemoved(file: string): Promise<void> {
+  const signal = AbortSignal.timeout(60_000);
+  while (existsSync(file)) await delay(50, undefined, { signal });
+}
+
 /** Waits until the workspace file contains `text`, and returns its content. */
 export async function waitForFileText(name: string, text: string): Promise<string> {
   const file = path.join(folder, name);
@@ -38,13 +44,14 @@ export async function waitForFileText(name: string, text: string): Promise<strin
   const changes = watch(folder, { recursive: true });
   try {
     const limit = AbortSignal.timeout(60_000);
-    while (!read().includes(text)) {
+    for (;;) {
+      const content = read();
+      if (content.includes(text)) return content;
       await new Promise<void>((resolve, reject) => {
         changes.once('change', () => resolve());
-        limit.onabort = () => reject(new Error(`${name} does not hold ${text}:\n${read()}`));
+        limit.onabort = () => reject(new Error(`${name} does not hold ${text}:\n${content}`));
       });
     }
-    return read();
   } finally {
     changes.close();
   }

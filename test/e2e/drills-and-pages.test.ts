@@ -7,6 +7,7 @@ import './stories/review';
 import './stories/diagnosis';
 import './stories/edits';
 import './stories/preview';
+import './stories/only-what-was-chosen';
 import './stories/problems';
 import './stories/typing';
 import './stories/whole-project';

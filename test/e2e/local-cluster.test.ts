@@ -178,6 +178,7 @@ step('a question of bash is left to the user, and the nodes get direnv’s Elixi
   await workbench.messages().filter({ hasText: 'real services: waiting for your shell’s prompt' }).waitFor();
   await workbench.page.keyboard.type('no\n');
   await tab('c').waitFor();
+  assert.equal(await workbench.messages().filter({ hasText: 'If its terminal asks a question' }).count(), 0);
   assert.equal(readFileSync(path.join(home, 'answer'), 'utf8'), 'no\n');
   await workbench.run('Notifications: Clear All Notifications');
   await screenOf('a').waitFor();
@@ -191,9 +192,13 @@ step('a question of bash is left to the user, and the nodes get direnv’s Elixi
   rmSync(path.join(folder, 'config'), { recursive: true });
 });
 
-step('a reload leaves no node and no epmd', async () => {
+step('a reload leaves no node, no epmd, and no shell of a node that has crashed', async () => {
+  await enter('c', ':erlang.halt(1)', 'The node stopped.');
   await reload();
   await until(async () => !(await epmdRuns()));
+  await until(
+    () => !execFileSync('ps', ['xww', '-o', 'args='], { encoding: 'utf8' }).includes(`c@127.0.0.1 ${process.env.ERL_EPMD_PORT} `),
+  );
 });
 
 step('ra-cluster opens its preview at once, and Apply offers a cluster, whose nodes find each other', async () => {
@@ -362,10 +367,8 @@ step('in a shell without integration, the nodes start after the answer to a ques
   // Powerlevel10k turns the integration off like this.
   const restore = change('../home/.bashrc', /^/, 'unset VSCODE_SHELL_INTEGRATION\n');
   await start();
-  const answer = workbench.messages().getByRole('button', { name: 'It Shows Its Prompt' });
+  const answer = workbench.messages().getByRole('link', { name: 'It Shows Its Prompt' });
   await answer.waitFor();
-  // VS Code hides no error that has a button.
-  await workbench.messages().filter({ hasText: 'It Shows Its Prompt' }).locator('.codicon-error').waitFor();
   await workbench.picture('local cluster question');
   await answer.click();
   await status('connected').waitFor();

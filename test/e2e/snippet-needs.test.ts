@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../support/snippet-needs';
-import { chooseKind, createFiles, previewButton, waitForFileText } from './design-window';
+import { chooseKind, createFiles, previewButton, untilRemoved, waitForFileText } from './design-window';
 import { folder, setFolderSettings, story, workbench } from './window';
 
 const projectFiles = (): Files =>
@@ -85,8 +84,7 @@ step('one undo restores the changed files on disk and deletes the new one', asyn
   await workbench.open('mix.exs');
   await workbench.page.keyboard.press('Control+z');
   for (const [name, text] of Object.entries(fresh)) assert.equal(await waitForFileText(name, text), text);
-  const signal = AbortSignal.timeout(60_000);
-  while (existsSync(path.join(folder, 'config/runtime.exs'))) await delay(50, undefined, { signal });
+  await untilRemoved(path.join(folder, 'config/runtime.exs'));
   await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
   await workbench.open('consensus.ex');
   await lens('ra-cluster').click();

@@ -8,6 +8,12 @@ export const problem = (text: string) => workbench.problems().filter({ hasText: 
 /** A longer timeout for steps that wait on real nodes. */
 export const labTimeout = { timeout: 240_000 };
 
+/** The Testing view has this button only during a run. */
+export const cancelButton = () => workbench.page.locator('.part.sidebar').getByRole('button', { name: /^Cancel Test Run/ });
+
+/** Needs the Testing view to be open. The status bar cannot show the end of a run, because newer progress hides the run's. */
+export const untilRunEnds = () => cancelButton().waitFor({ ...labTimeout, state: 'hidden' });
+
 export async function runItem(label: string): Promise<void> {
   await row(label).hover();
   await row(label).getByRole('button', { name: 'Run Test', exact: true }).click();

@@ -19,6 +19,8 @@ export interface Workbench {
   line(text: string): Locator;
   /** The first squiggle of this severity in the active editor. */
   underlined(severity: 'error' | 'warning' | 'info'): Locator;
+  /** Puts the caret on a squiggle or a word. Retries, because the editor may redraw it just before the click. */
+  caretAt(at: Locator): Promise<void>;
   /** The visible hover widget. */
   hover(): Locator;
   /** Hovers over `at` until all of `seen` are visible. Retries, because VS Code sometimes leaves part of a hover empty. */
@@ -117,13 +119,21 @@ export function workbenchOf(page: Page): Workbench {
       for (const part of seen) await part.waitFor({ timeout });
     }, pointAway);
 
+  async function caretAt(at: Locator): Promise<void> {
+    await at.waitFor();
+    await withRetries(
+      (timeout) => at.click({ force: true, timeout }),
+      () => at.waitFor(),
+    );
+  }
+
   const action = (title: string) => page.locator('.action-widget .action', { hasText: title }).first();
 
   const quickFix = (title: string) =>
     withRetries(async (timeout) => {
       await page.keyboard.press('Control+.');
       const list = page.locator('.action-widget .action', {
-        hasText: / this (line|file|project)$/.test(title) ? /Disable .*…/ : /More .*…/,
+        hasText: / this (line|file|project)$| the whole folder /.test(title) ? /Disable .*…/ : /More .*…/,
       });
       await action(title).or(list).first().waitFor({ timeout });
       if (await action(title).isVisible()) return action(title).click({ timeout: 15_000 });
@@ -151,6 +161,7 @@ export function workbenchOf(page: Page): Workbench {
     },
     pick: (choice) => take(choice, choice),
     underlined: (severity) => editor.locator(`.squiggly-${severity}`).first(),
+    caretAt,
     hover,
     point,
     pointAway,

@@ -26,6 +26,7 @@ const longLines = [
   'case :rpc.call(node, Stock, :count, [sku], …) do\n  count -> count\nend',
   'case answer do\n  {:badrpc, reason} -> {:error, reason, …}\n  count -> {:ok, count}\nend',
   'with {:ok, count} <- Stock.count(sku, …) do\n  count\nend',
+  'for key <- keys, count <- Stock.counts(key, …), do: count',
   'def won?(votes), do: length(votes) >= div(…, 2) + 1',
   'def put(key, value) when is_binary(key) and is_map(…) do\n  :ok\nend',
   'config :shop, cluster_size: 5, discovery: …',

@@ -4,7 +4,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { raceAnswer } from '../../cli/src/assistant/race-answer';
 import { mergeEditedFiles } from '../../cli/src/race/fix/write';
 import { planFromTests, race as raceInLab } from '../../lab/index';
 import type { RaceReport } from '../../lab/race/result';
@@ -24,8 +23,6 @@ test('--diff prints a patch with a lock and an index, after which the races pass
   assert.match(stdout, /FOR NO KEY UPDATE/, stderr);
   assert.match(stdout, /^--- \/dev\/null\n\+\+\+ b\/priv\/repo\/migrations\/\d+_\w+\.exs\n[\s\S]*unique_index\(:carts/m, stderr);
   assert.match(stderr, /duplicates/);
-  const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.ok(answer.includes(`No file was changed. The edits:\n${stdout}`), answer);
 
   execFileSync('git', ['apply'], { cwd: root, input: stdout });
   await fromTests(root, 0);
@@ -81,8 +78,6 @@ test('a transaction edit around a branch that no race ran is shown but not appli
   assert.equal(status, 1, stderr);
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
   assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not fully run: .*`Task.await` at lib\/audit.ex:4/);
-  const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.match(answer, /lib\/audit.ex:4[\s\S]*^Not fully run, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
 });
 
 test('an edit is dropped if a later one also fixes its race', async () => {

@@ -1,7 +1,7 @@
 /** Mix projects on the real libraries from Hex, made of the folders in test/hex/projects. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, globSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, temporaryDirectory } from '../support/lab';
 import { recentPath } from '../support/recent-elixir';
@@ -18,6 +18,8 @@ export function copyLibraries(from: string, root: string): void {
   for (const name of ['deps', 'mix.lock', '_build/test'].filter((name) => existsSync(path.join(from, name))))
     cpSync(path.join(from, name), path.join(root, name), { recursive: true, preserveTimestamps: true, verbatimSymlinks: true });
   rmSync(path.join(root, '_build/test/lib/shop'), { recursive: true, force: true });
+  // These manifests list the lender's files by their absolute paths, and Mix would delete those.
+  for (const file of globSync('_build/test/lib/*/.mix/compile.{erlang,yecc,leex}', { cwd: root })) rmSync(path.join(root, file));
 }
 
 function mix(cwd: string, task: string, failure: string): void {

@@ -28,7 +28,7 @@ const libraries: Readonly<Record<string, Record<'room' | 'application', readonly
 };
 
 for (const [library, { room, application }] of Object.entries(libraries))
-  test(`the drafted drills pass with ${library}, which need not keep the older room`, async () => {
+  test(`the drafted drills pass with ${library}, which need not keep the older room, only if the room loads its state`, async () => {
     const cwd = temporaryDirectory();
     const env = copyGuests(cwd, 'examples/rooms');
     await saveDraft(cwd);
@@ -41,6 +41,12 @@ for (const [library, { room, application }] of Object.entries(libraries))
       ['GenServer.start_link(__MODULE__, name, name: via(name))', 'with({:error, {:already_started, _}} <- $&, do: :ignore)'],
       ['{:error, {:already_started, room}} -> {:ok, room}', ':ignore -> {:ok, GenServer.whereis(via(name))}'],
     );
+    const losing = await netsplit(cwd, ['drill'], { env });
+    assert.match(losing.stdout, /The heal kept the younger Rooms\.Room/, losing.stdout + losing.stderr);
+
+    replaceIn(cwd, 'mix.exs', ['extra_applications: [', 'extra_applications: [:mnesia, ']);
+    replaceIn(cwd, 'lib/rooms/application.ex', ['children = [', ':mnesia.create_table(:messages, [])\n    children = [']);
+    replaceIn(cwd, 'lib/rooms/room.ex', ['messages: []', 'messages: :mnesia.dirty_read(:messages, name)']);
     const { stdout, stderr } = await netsplit(cwd, ['drill'], { env });
-    assert.match(stdout, /in_syn_or_horde\?\(\w+\) returned true[\s\S]*All 3 drills passed/, stdout + stderr);
+    assert.match(stdout, /loaded_state\?\(&1\) returned true[\s\S]*All 3 drills passed/, stdout + stderr);
   });

@@ -33,3 +33,16 @@ test('both nodes use the transaction of a test on SQLite', async () => {
   const result = await run(project('sqlite', 'two-nodes-sqlite'), ['drill', '--from-tests', 'test/drafts_test.exs'], 1);
   assert.deepEqual(findingSummaries(result), ['error drill-state-on-one-node lib/drafts.ex'], result.text);
 });
+
+test('tests that meet in a process of syn or Horde are spread, and wait for the registry to replicate', async () => {
+  const result = await run(project('two-nodes-registries'), ['drill', '--from-tests'], 1);
+  assert.deepEqual(
+    result.stores.map(({ status, name }) => `${status}: ${name}`).sort(),
+    ['failed: the ETS table :horde_guests', 'failed: the ETS table :syn_guests'],
+    result.text,
+  );
+  const crashes = result.findings.filter(({ rule }) => rule === 'drill-crash-on-two-nodes').map(({ message }) => message);
+  assert.match(crashes.join('\n'), /^Shop\.Room\.backlog\/2 on node b crashes.*not a local pid$/, result.text);
+  assert.match(result.text, /\n5 of 5 tests ran on two nodes/);
+  assert.doesNotMatch(result.text, /inconclusive|no store explains|not judged/i);
+});

@@ -67,7 +67,7 @@ describe('consistency', { concurrency: 4 }, () => {
   test('a majority read has no violation beside steps that shift a clock, freeze and kill', async () => {
     const cwd = writeProject({ 'test/netsplit/faults.drill.exs': faults }, copyPrices());
     fixPrices(cwd);
-    assert.match(await drillTool(cwd, {}), /steps passed\.\nLinearizability: no violation in \d+ calls\.\n.*The nodes agreed afterwards/s);
+    assert.match(await drillTool(cwd, {}), /^Linearizability: no violation in \d+ calls\.\n.*The nodes agreed afterwards.*passed +steps /s);
   });
 
   test('a store that keeps only the first write is not eventually consistent', async () => {

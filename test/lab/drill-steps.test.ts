@@ -43,8 +43,8 @@ test('`steps` scripts run every kind of fault, report failures at their line, an
     [overlap.rule, assertion.rule, assertion.line],
     ['drill-invariant-broken', 'drill-assertion-fails', lineOf('[user | claims]')],
   );
-  assert.match(assertion.details.join('\n'), /left: 2\nright: 1\nuser = .*\nclaims = \[:ok, :ok\]/);
-  assert.equal(assertion.steps.at(-1).text, 'Votes.claim() returns :ok');
+  assert.match(assertion.details.join('\n'), /left: 2\nright: 1\nuser = %\{by: #PID<on a>, .*\nclaims = \[:ok, :ok\]/);
+  assert.equal(assertion.steps.at(-1).text, '&1.claim() returns :ok');
   assert.match(raises.failures[0].message, /"flag" is false on node a/);
   assert.equal(raises.failures[1].line, lineOf('task = '));
   assert.match(raises.failures[1].message, /after node b is killed: .* on node a fails: \(RuntimeError\) no quorum/);

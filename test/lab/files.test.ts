@@ -73,7 +73,7 @@ const repository = {
   'shared.exs': 'import Config\nconfig :shop, shared: true',
   'sibling/mix.exs': mixExs('sibling', { project: 'package: []' }),
   'sibling/lib/sibling.ex': 'defmodule Sibling do def file, do: Path.expand("../data.txt", __DIR__) end',
-  'core/mix.exs': mixExs('core'),
+  'core/mix.exs': `# package: not yet\n${mixExs('core')}`,
   ...Object.fromEntries(
     Object.entries({
       ...Object.fromEntries(seedFiles.map((file) => [file, 'seed'])),
@@ -116,6 +116,8 @@ const repository = {
           {_, 0} = System.cmd("sh", ["-c", "echo 2 >'#{data}/shell.txt'; echo 1 >>#{data}/shell.txt"])
           {_, 0} = System.cmd("sort", ["--output=#{data}/long.txt", "data/shell.txt"])
           {_, 0} = System.cmd("sort", ["-o#{data}/short.txt", "data/long.txt"])
+          {_, 0} = System.cmd("sh", ["-c", ~S(echo 1 >"$OUT")], env: %{"OUT" => "#{data}/env.txt", "UNSET" => nil})
+          "1\\n" = File.read!("data/env.txt")
           others = "http://host#{data} s/a/b/ /usr#{data}"
           {^others, 0} = System.cmd("printf", ["%s", others])
         end

@@ -4,7 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { ignoreFilterAdvice, testIgnoreFiltersOption } from '../../cli/src/lab/ignore-filter';
+import { ignoreFilterAdviceIn } from '../../cli/src/lab/ignore-filter';
+import { testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
@@ -38,7 +39,7 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   assert.equal(passed.slice(0, pass.length), pass);
 });
 
-test('the advised `test_ignore_filters` line silences the mix test warning on a recent Elixir', { skip: skipRecent }, () => {
+test('the advised `test_ignore_filters` line silences the mix test warning on a recent Elixir', { skip: skipRecent }, async () => {
   const cwd = writeProject({ 'test/netsplit/polls.drill.exs': '' });
   cpSync('examples/polls', cwd, { recursive: true });
   const warnings = () => {
@@ -47,10 +48,10 @@ test('the advised `test_ignore_filters` line silences the mix test warning on a 
     return stdout + stderr;
   };
   assert.doesNotMatch(warnings(), /warning/);
-  assert.equal(ignoreFilterAdvice(cwd), undefined);
+  assert.equal(await ignoreFilterAdviceIn(cwd, 'race'), undefined);
 
   writeProject({ 'mix.exs': readFileSync('examples/polls/mix.exs', 'utf8').replace(testIgnoreFiltersOption, '') }, cwd);
   assert.match(warnings(), /warning: .*test_ignore_filters[\s\S]*polls\.race\.exs/);
-  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab/race.md', 'utf8')])
+  for (const text of [await ignoreFilterAdviceIn(cwd, 'race'), readFileSync('docs/lab/race.md', 'utf8')])
     assert.ok(text?.includes(testIgnoreFiltersOption));
 });

@@ -1,7 +1,7 @@
 /** Tests the MCP tools `race`, `drill` and `verify` on real nodes, through the MCP SDK's client. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -49,8 +49,11 @@ test('the race tool reports progress, then a short result with the steps', async
   );
   assert.ok(!failed, text);
   assert.match(text, /^lib\/polls\/tally\.ex:23: error\[race-not-serializable\] Polls\.vote\/2 races with itself/);
-  assert.deepEqual(text.match(/[ab]: :ets\.\w+/g), ['a: :ets.lookup', 'b: :ets.lookup', 'b: :ets.insert', 'a: :ets.insert']);
-  assert.match(text, /observe: 1; in a serial order: 2\n1 finding\. Scenarios: 1 failed\./);
+  assert.deepEqual(
+    [...text.matchAll(/call ([ab]) .*: :ets\.(\w+)/g)].map(([, call, step]) => `${call} ${step}`),
+    ['a lookup', 'b lookup', 'b insert', 'a insert'],
+  );
+  assert.match(text, /observe: 1; in a serial order: 2\n.+\nThe race failed\./s);
   assertBrief(text);
   assert.match(messages.join('\n'), /This runs the application in [\s\S]*Starting two nodes/);
 });
@@ -60,7 +63,7 @@ test("a passing race file reports the calls' return values, and honours nodeName
   const file = `race "reads" do\n  setup do\n    :"one@127.0.0.1" = node()\n    ${setup}\n  end\n  a Polls.vote(poll, "tabs")\n  b Polls.votes(poll, "tabs")\nend\n`;
   write(root, { 'polls/reads.race.exs': file });
   const { text } = await race({ files: ['reads.race.exs:1'], offline: true, nodeNames: ['one@127.0.0.1', 'two@127.0.0.1'] });
-  assert.match(text, /^No findings.+\nPassed: reads\. One after the other, a returned :ok and b /s);
+  assert.match(text, /^ {2}passed {2}reads .+the calls returned :ok and .+\nNot covered: .+\nThe saved race passed\./s);
   assert.doesNotMatch(text, /--[a-z]/);
 });
 
@@ -82,8 +85,8 @@ test('the drill tool reports progress, then a short result with the steps and wh
     { onprogress: ({ message = '' }) => messages.push(message) },
   );
   assert.ok(!failed, text);
-  assert.match(text, /^lib\/ledger\/book\.ex:8: error\[drill-process-lost\] .+\n {2}In kill, 1 of 1 runs:\n/);
-  assert.match(text, /s a is killed.+\n1 finding\. Scenarios: 1 failed\.\n.*kill failed\.\nWatched/s);
+  assert.match(text, /^lib\/ledger\/book\.ex:8: error\[drill-process-lost\] .+\n {2}At \d/);
+  assert.match(text, /s: a is killed.+scenario: kill \(1 of 1 run\)\n\n {2}failed {2}kill .+\nWatched.+\nThe drill failed\./s);
   assert.match(text, /Use `settle` to wait longer/);
   const [, saved = ''] = /^saved (.+)\.$/m.exec(text) ?? assert.fail(text);
   assert.match(readFileSync(path.join(root, 'ledger', saved), 'utf8'), /always.+Node\.alive\?/);
@@ -102,7 +105,7 @@ test("a passing drill with steps reports the calls' return values", async (t) =>
   });
   assert.match(
     (await drill({ files: ['peers.drill.exs'] })).text,
-    /steps passed\.\n.*line 5, on b: length\(Node\.list\(\)\) returned 1\n/s,
+    /passed {2}steps .*line 5, on b: length\(Node\.list\(\)\) returned 1\n/s,
   );
 });
 
@@ -124,7 +127,7 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   const { text: failure } = await tool('drill')(run);
   assert.match(
     failure,
-    /error\[drill-invariant-broken\] .+"leader" is true on nodes \w and \w at the same time.+\w and \w are cut off.+\n1 finding\./s,
+    /error\[drill-invariant-broken\] .+"leader" is true on nodes \w and \w at the same time.+\w and \w are cut off.+\nThe drill failed\./s,
   );
   const [, place = ''] = /Possible cause: (\S+) \(election-without-quorum\)/.exec(failure) ?? assert.fail(failure);
   assert.match((await tool('check')({})).text, /election-without-quorum.+\n {2}Suggestion: /);
@@ -145,13 +148,15 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
     { onprogress: ({ message = '' }) => messages.push(message), resetTimeoutOnProgress: true },
   );
   assert.ok(!failed, text);
-  assert.match(
-    text,
-    /^Fixed: .+failed at HEAD in 3 of 3 runs, now passed 3 times\..+Keep test\/netsplit\/election\.drill\.exs with the fix\./s,
-  );
+  assert.match(text, /^Fixed: .+3 times; failed at HEAD in 3 of 3 runs\n.+Keep test\/netsplit\/election\.drill\.exs with the fix\./s);
   // The default scenarios check none of the example's code.
   assert.match(text, /\(ran 1 drill and no tests\)/);
-  assert.ok(readFileSync('README.md', 'utf8').includes('(ran 2 drills and no tests)'));
+  // The README has this run's verdict, for all drills of the example.
+  const drills = readdirSync(path.join(cwd, 'test/netsplit')).flatMap(
+    (name) => read(cwd, `test/netsplit/${name}`).match(/^drill "/gm) ?? [],
+  );
+  const [inReadme] = /^Fixed: .+/m.exec(readFileSync('README.md', 'utf8')) ?? [];
+  assert.equal(inReadme, text.split('\n')[0]?.replace('1 drill', `${drills.length} drills`));
   assert.match(text, /^project-learnings\.md: /m);
   assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
   assert.match(messages.join('\n'), /HEAD/);
@@ -175,6 +180,26 @@ end`,
   const { text, failed } = await tool('verify')({ offline: true, noCrashes: true });
   assert.ok(!failed, text);
   assert.match(text, /^Worse: .+is now refused: \{:error, :locked\}.+Only the user can accept/s);
+  assert.doesNotMatch(text, /--[a-z]|`netsplit /);
+});
+
+test('verify with fromTests needs no drill file, and takes a test file', async (t) => {
+  const notes = (name: string) => ({
+    'lib/shop.ex': `defmodule Shop do
+  def open, do: Agent.start(fn -> [] end, name: ${name})
+  def add(note), do: {open(), Agent.update(${name}, &[note | &1])}
+  def all, do: open() && Agent.get(${name}, & &1)
+end`,
+  });
+  const cwd = commitAndTag('v1', { 'mix.exs': mixExs('shop'), 'test/test_helper.exs': 'ExUnit.start()', ...notes('Shop') });
+  write(cwd, {
+    ...notes('{:global, Shop}'),
+    'test/shop_test.exs': 'defmodule ShopTest do\n use ExUnit.Case\n test "notes", do: assert(Shop.add(1) && Shop.all() == [1])\nend',
+  });
+  const { tool } = await connect(t, cwd);
+  const { text, failed } = await tool('verify')({ fromTests: true, files: ['test/shop_test.exs:3'] });
+  assert.ok(!failed, text);
+  assert.match(text, /^Fixed: .+1 test, 1 on two nodes.+the process Shop is local to each node.+Keep test\/shop_test\.exs/is);
   assert.doesNotMatch(text, /--[a-z]|`netsplit /);
 });
 

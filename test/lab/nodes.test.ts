@@ -59,7 +59,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
   writeProject({ 'apps/web/lib/edited.ex': 'defmodule Web.Edited do def since, do: :compiled end' }, root);
   const before = directorySnapshot(root);
 
-  const lab = await openTestLab(path.join(root, 'apps/web/lib'), { env });
+  const lab = await openTestLab(root, { env });
   t.after(() => lab.close());
   // As Mix does for a moment when it consolidates the protocols again.
   rmSync(path.join(lab.project.build, 'consolidated'), { recursive: true });

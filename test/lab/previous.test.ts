@@ -1,7 +1,7 @@
 /** Tests the files, build and nodes of the old version in `drill --from`. test/hex/previous.test.ts covers dependencies and migrations. */
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
-import { chmodSync, rmSync, utimesSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { checkRef } from '../../lab/lab';
@@ -99,6 +99,30 @@ test('a node keeps its data files when it switches versions, and the repository 
     warm.filter((file) => file.includes('.beam')),
     modules,
   );
+});
+
+test("the old version reuses the lab's build of a dependency that the user has not compiled", async () => {
+  const log = path.join(temporaryDirectory(), 'compilations');
+  const dependency = (name: string) => {
+    const source = `defmodule :${name} do
+      File.write!("${log}", "${name} ", [:append])
+      def data, do: File.read!(Path.expand("../priv/data.txt", __DIR__))
+    end`;
+    return `{:${name}, git: "${commitAndTag('v1', { 'mix.exs': mixExs(name), 'lib/library.ex': source, 'priv/data.txt': name })}"}`;
+  };
+  const fetching = (deps: readonly string[], directory?: string) => {
+    const cwd = writeProject({ 'mix.exs': mixExs('shop', { project: `deps: [${deps.join(', ')}]` }) }, directory);
+    execSync('mix deps.get', { cwd, env: labEnv, stdio: 'pipe' });
+    return cwd;
+  };
+  const kept = dependency('kept');
+  const project = commitAndTag('old', { '.gitignore': 'deps/\n_build/\n' }, fetching([kept]));
+  fetching([kept, dependency('added')], project);
+  await inDrillLab(project, {}, async (lab) => {
+    const group = await lab.openGroup(1, ['a@127.0.0.1'], 0, await lab.previous('old'));
+    assert.equal(await (await group.boot('a', 'a@127.0.0.1', false, 'old')).eval(':kept.data()'), '"kept"');
+  });
+  assert.deepEqual(readFileSync(log, 'utf8').trim().split(' ').sort(), ['added', 'kept']);
 });
 
 test('the advised command fetches the missing ref into a clone of one branch', async () => {

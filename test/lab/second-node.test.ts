@@ -47,7 +47,7 @@ test('a starter that makes the key: b does not find the room, until it has a clu
   const printed = await drill(cwd, 1, '--finding', finding);
   assert.match(printed, /Rooms\.Room "r\d+" runs on a, but b does not find it\.\n +--> lib\/rooms\/room\.ex:11:/);
   assert.match(printed, /Add `--save`/);
-  assert.equal(existsSync(path.join(cwd, 'test')), false);
+  assert.equal(existsSync(path.join(cwd, 'test/netsplit')), false);
 
   await saveDraft(cwd);
   replaceIn(cwd, room, ['{:via, Registry,', '{:via, :global,']);

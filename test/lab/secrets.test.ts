@@ -1,4 +1,4 @@
-/** A secret from the shell, from `.env` or from an ignored file reaches no output of the lab. */
+/** A secret from the shell, from `.env` or from a file that is not in the repository reaches no output of the lab. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,6 +8,8 @@ import { startDrill, startRace } from '../support/lab-cli';
 
 const env = { SMS_AUTH_TOKEN: '4f1c9a07d2be4c5e8a33b6d0917e52aa' };
 const loaded = { dotenv: 'Zk3vQ8mLp2Xw7RtY5nBc', unexported: 'Hh6sD1fGj9Kq4WeU0oPa', configured: 'Mm2xC7vBn5Lz8AsT3dFg' };
+const mounted = 'Qq4wE7rTy1Ui9OpA3sDf';
+const outside = writeProject({ key: `${mounted}\n` });
 const root = writeProject({
   '.gitignore': '.env\n*.secret.exs\n',
   '.env': `export PAY_API_KEY="${loaded.unexported}" # Read by the application itself\r\n`,
@@ -16,6 +18,15 @@ const root = writeProject({
 config :shop, mail: [api_key: "${loaded.configured}"]
 System.put_env("PAGER_TOKEN", "${loaded.dotenv}")
 `,
+  'config/runtime.exs': `import Config
+config :shop, mounted_token: String.trim(File.read!("${outside}/key")), fixture_token: File.read!("test/token.txt")
+config :shop,
+  private_key: """
+  made-up-in-a-heredoc
+  with-a-second-line
+  """
+`,
+  'test/token.txt': 'made-up-in-a-fixture',
   'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
   'lib/shop.ex': `defmodule Shop do
   def start(_, _) do
@@ -45,12 +56,13 @@ drill "account" do
   steps do
     on(:a, String.duplicate("x", 280) <> Shop.account())
     on(:a, Shop.loaded())
+    on(:a, Enum.map([:mounted_token, :fixture_token, :private_key], &Application.get_env(:shop, &1)))
     wait_until(on(nodes(), Shop.account() == "none"), timeout: 1)
   end
 end
 `,
 });
-const secrets = [env.SMS_AUTH_TOKEN, ...Object.values(loaded)];
+const secrets = [env.SMS_AUTH_TOKEN, mounted, ...Object.values(loaded)];
 const assertMasked = (text: string) => assert.ok(text.includes('***') && !secrets.some((each) => text.includes(each.slice(0, 8))), text);
 
 test("a drill's report, timeline and history mask it", async () => {
@@ -61,7 +73,7 @@ test("a drill's report, timeline and history mask it", async () => {
   assert.match(stdout, /left on a: "\*\*\*\d"/);
   for (const text of [stdout + stderr, ...['t.html', 't.json', 'r.json'].map((file) => readFileSync(path.join(root, file), 'utf8'))])
     assertMasked(text);
-  assert.match(readFileSync(path.join(root, 't.json'), 'utf8'), /made-up-for-the-tests/);
+  assert.match(readFileSync(path.join(root, 't.json'), 'utf8'), /made-up-for-the-tests.+made-up-in-a-fixture.+made-up-in-a-heredoc/s);
 });
 
 test('the error of a failed boot masks it, also as an event', async () => {

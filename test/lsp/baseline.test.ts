@@ -65,3 +65,17 @@ test('when a baselined mistake is repeated above it, only the new one is reporte
     [false, true, true],
   );
 });
+
+test('with one more identical line, the diagnostic names both, and keeps its fix', async (t) => {
+  const check = '    length(acks) >= div(length(members), 2)\n';
+  const moduleOf = (...names: string[]) =>
+    `defmodule A do\n${names.map((name) => `  def ${name}?(acks, members) do\n${check}  end\n`).join('')}end\n`;
+  const { editor, uri, lines, record } = await openWithBaseline(t, inMemory, moduleOf('won'));
+  assert.deepEqual(await lines(), [2]);
+  await record();
+  await editor.change(uri, moduleOf('stored', 'won'));
+  const [finding = assert.fail(), ...others] = await editor.diagnostics(uri);
+  assert.deepEqual(others, []);
+  assert.match(String(finding.message), /One of the identical lines 3 and 6 is new/);
+  assert.ok((await editor.codeActions(uri, finding.range)).some(({ title }) => title === 'Require one more than half'));
+});

@@ -6,7 +6,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { hasDiscovery } from '../../client/src/cluster/discovery';
 import type { ChangeOutlook, ReleaseSetup } from '../../core/libraries/release-setup';
-import { type ClusterFacts, clusterFactsRequest, outlookRequest, planRequest, releaseSetupRequest } from '../../core/workspace/protocol';
+import { type ClusterFacts, clusterFactsRequest, planRequest } from '../../core/workspace/protocol';
 import type { GeneratedCode, ProjectFacts } from '../../design/code/types';
 import { fromWire, toWire } from '../../design/shared/wire';
 import { write } from '../cli/netsplit';
@@ -76,11 +76,12 @@ test('the wizard gets the deployment of a folder, and the findings that a change
   writeFileSync(path.join(folder, 'fly.toml'), 'app = "shop"\n');
   const uri = uriOf(folder);
   const { connection } = await startEditor(t, inMemory, { folders: [uri] });
-  const { nodes } = (await connection.sendRequest(releaseSetupRequest, { uri })) as ReleaseSetup;
+  const plan = async <Answer>(...call: unknown[]) => fromWire<Answer>(await connection.sendRequest(planRequest, { call: toWire(call) }));
+  const { nodes } = await plan<ReleaseSetup>('setup', uri, []);
   assert.deepEqual([nodes[0]?.container?.platform, nodes[0]?.container?.path], ['fly', 'fly.toml']);
   const files = [{ path: 'lib/shop.ex', text: 'defmodule Shop do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n' }];
-  const { findings } = (await connection.sendRequest(outlookRequest, { uri, files })) as ChangeOutlook;
-  assert.match(findings.join(), /lib\/shop.ex:2.*remote-process-alive/);
+  const { findings } = await plan<ChangeOutlook>('outlook', uri, files);
+  assert.match(findings.map(({ text }) => text).join(), /lib\/shop.ex:2.*remote-process-alive/);
 });
 
 test('the server plans code for a project with its unsaved changes', async (t) => {
@@ -91,7 +92,7 @@ test('the server plans code for a project with its unsaved changes', async (t) =
   const { connection } = await startEditor(t, inMemory, { folders: [uri] });
   const plan = async <Answer>(...call: unknown[]) => fromWire<Answer>(await connection.sendRequest(planRequest, { call: toWire(call) }));
   const unsaved = new Map([[uriOf(path.join(folder, 'mix.exs')), mix('{:plug, "1.0.0"}')]]);
-  const project = await plan<ProjectFacts>('project', { uri, scope: 'whole', unsaved });
+  const project = await plan<ProjectFacts>('project', uri, unsaved);
   const { files } = await plan<GeneratedCode>('code', { kind: 'cluster' }, project);
   assert.match(files.find((file) => file.path === 'mix.exs')?.text ?? '', /\[\{:plug, "1.0.0"\}, \{:libcluster/);
   await assert.rejects(plan('toString'), /has no toString/);

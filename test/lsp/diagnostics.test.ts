@@ -4,6 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver/node';
+import { longNames, releaseWithIgnoredTemplates } from '../support/ignored-release';
 import { type Editor, pullCapabilities, pushCapabilities, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { elapsed, election, fixedElection, quorum, timing, wonByHalf, writtenByHalf } from './texts';
@@ -156,6 +157,26 @@ test('adding a file to .gitignore removes it from the project', async (t) => {
   await editor.changeFiles([{ uri: uriOf(folder, '.gitignore'), type: 1 }]);
   await refreshed;
   assert.deepEqual(await editor.diagnostics(clock), []);
+});
+
+test('an ignored release template has no diagnostics, and the files that depend on it follow its changes', async (t) => {
+  const folder = temporaryFolder(t, 'shop');
+  const [template, text] = [uriOf(folder, 'rel/env.sh.eex'), 'export RELEASE_COOKIE=tell7tale\nexport RELEASE_DISTRIBUTION=sname\n'];
+  mkdirSync(path.join(folder, 'rel'), { recursive: true });
+  for (const [file, content] of Object.entries(releaseWithIgnoredTemplates)) writeFileSync(path.join(folder, file), content);
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
+  const application = uriOf(folder, 'lib/kiln.ex');
+  await editor.open(application, releaseWithIgnoredTemplates['lib/kiln.ex']);
+  const hasShortNames = async () => codesOf(await editor.diagnostics(application)).includes('release-with-short-names');
+  assert.equal(await hasShortNames(), true);
+  writeFileSync(path.join(folder, 'rel/env.sh.eex'), longNames);
+  const refreshed = editor.refresh();
+  await editor.changeFiles([{ uri: template, type: 1 }]);
+  await refreshed;
+  assert.equal(await hasShortNames(), false);
+  await editor.open(template, text);
+  assert.deepEqual(await editor.diagnostics(template), []);
+  assert.equal(await hasShortNames(), true);
 });
 
 test('without file watching, the server rereads the disk on save', async (t) => {

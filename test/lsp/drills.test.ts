@@ -53,7 +53,7 @@ test("an election's drill calls leader? on the public interface module", async (
   const editor = await startEditor(t, inMemory, { folders: [folder], initializationOptions: { commands: ['netsplit.runOnRealNodes'] } });
   await editor.open(uri, text);
   const actions = await editor.codeActions(uri, rangeOf(text, 'leader_dead?(state)'));
-  const [draft] = actions.find(({ title }) => title === 'Run this on real nodes')?.command?.arguments ?? [];
+  const [draft] = actions.find(({ title }) => title === 'Run this on real nodes (saves a drill)')?.command?.arguments ?? [];
   assert.match(draft.text, /at_most_one "leader", Election\.leader\?\(\)/);
 });
 

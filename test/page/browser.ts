@@ -31,6 +31,8 @@ export interface DesignPage {
   choose(label: string, choice: string): Promise<void>;
   /** Waits until the page has posted a message of this type, and returns the first one. */
   asked<Type extends Request['type']>(type: Type): Promise<Extract<Request, { type: Type }>>;
+  /** Empties `said`. */
+  forget(): void;
   reload(): Promise<void>;
   picture(name: string): Promise<void>;
 }
@@ -171,7 +173,15 @@ export async function openPage(opening: PageOptions = {}): Promise<DesignPage> {
       });
     }
   };
-  await asked('ready');
+  /** Answers as the extension does for a result whose files have not changed. */
+  async function untilReady(): Promise<void> {
+    await asked('ready');
+    await page.evaluate(`new Promise((resolve) => {
+      addEventListener('message', resolve, { once: true });
+      postMessage({ type: 'outdated' }, '*');
+    })`);
+  }
+  await untilReady();
   const opened: DesignPage = {
     page,
     said,
@@ -186,10 +196,11 @@ export async function openPage(opening: PageOptions = {}): Promise<DesignPage> {
       await option.waitFor();
       await option.click();
     },
+    forget: () => void said.splice(0),
     reload: async () => {
       said.length = 0;
       await page.reload();
-      await asked('ready');
+      await untilReady();
     },
     picture: (name) => picture(page, name),
   };

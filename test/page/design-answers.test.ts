@@ -80,6 +80,8 @@ test('the page offers a free name for one that collides', async () => {
   const design = await openPage({ ...size, state: { answers: { ...stock, name: 'stock' } } });
   const defined = { modules: { 'Shop.Stock': ['lib/shop/stock.ex', 0] }, tables: {} } as const;
   const project = { app: 'shop', dependencies: [], files: [['mix.exs', '']], defined } as const;
+  // Without the project, the page may have asked already, to break a long line.
+  design.forget();
   await design.tell({ type: 'project', project });
   const { id, answers } = await design.asked('plan');
   await design.tell({ type: 'code', id, code: planner.code(answers as Situation, { ...project, files: new Map(project.files) }) });

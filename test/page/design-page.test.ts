@@ -1,8 +1,9 @@
 /** Tests the built design wizard page in a browser. */
+
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isToExtension, type SerializedProjectFacts } from '../../client/webview/messages';
-import { rewordForEditor } from '../../client/webview/wording';
+import { forEditor } from '../../core/lab/advice';
 import { decide, rivalIn } from '../../design/decide/decide';
 import { kindChoices } from '../../design/decide/kind-search';
 import { situationFromProject } from '../../design/decide/project';
@@ -126,7 +127,7 @@ test('for every kind, the part above the tabs has the decision, its reason and r
       const runnerUp = decision.chosen ? undefined : rivalIn(decision);
       const warnings = [capLabel(guarantee), selected.why, runnerUp && `Runner-up: ${runnerUp.name}`, evaluation.limit, ...inferences];
       for (const part of [selected.sentence, ...(decision.nothingFits ? [lesson?.reason] : warnings)])
-        assert.ok(text.includes(renderedText(rewordForEditor(part ?? ''))), `${name}: ${part}`);
+        assert.ok(text.includes(renderedText(forEditor(part ?? ''))), `${name}: ${part}`);
       assert.equal((await overflow(page)).right, 0, name);
       if (decision.nothingFits) continue;
       assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated code (?!fits|does not fit)|\/10|Shortlist|Normal latency/, name);
@@ -137,8 +138,8 @@ test('for every kind, the part above the tabs has the decision, its reason and r
       );
       assert.equal(await page.page.locator('.actions vscode-button').count(), 1, name);
       const tab = renderedText(await page.page.locator('#parts-panel').innerText());
-      for (const part of [guarantee.scope, guarantee.partitionCost, guarantee.latency, selected.why])
-        assert.ok(tab.includes(renderedText(rewordForEditor(part))), `${name}: ${part}`);
+      for (const part of [guarantee.scope, guarantee.partitionCost, guarantee.latency])
+        assert.ok(tab.includes(renderedText(forEditor(part))), `${name}: ${part}`);
     }
   }
 });
@@ -465,7 +466,7 @@ test('the project prefills answers and module names, and the buttons send the cu
   await page.asked('simulate');
   const answers = { app: 'shop', runs: ['postgres'], ...seats, nodes: 5, held: 'moment' };
   assert.deepEqual(
-    page.said.filter(({ type }) => type !== 'copy' && type !== 'name'),
+    page.said.filter(({ type }) => type !== 'copy' && type !== 'name' && type !== 'answered' && type !== 'plan'),
     [
       { type: 'ready' },
       { type: 'create-files', answers },

@@ -47,7 +47,7 @@ test('the test is offered only for the option that was created, and a run withou
   await page.asked('show-output');
   const text = 'test/netsplit/prices.drill.exs';
   assert.deepEqual(
-    page.said.filter((message) => isToExtension(message) && message.type !== 'name'),
+    page.said.filter((message) => isToExtension(message) && message.type !== 'name' && message.type !== 'plan'),
     [
       { type: 'ready' },
       { type: 'start-trial', text },
@@ -73,6 +73,18 @@ test('the test is offered only for the option that was created, and a run withou
   // Reads that may be stale can be current.
   await show(page, ended(measured('current', 'accepted')), 'both sides did what the design states', crdt);
   assert.deepEqual(page.complaints, []);
+});
+
+test('what the lab blocked comes before the error, with its buttons', async () => {
+  const page = await openPage({ state: { answers: raft } });
+  const step = { message: 'The lab blocked connections to pay.test.', buttons: ['Allow and Run Again', 'Ignore and Run Again'] };
+  await show(page, { ...ended(), state: 'error', text: 'It did not start.', step }, step.message);
+  assert.match(await page.page.locator('.trial').innerText(), /^The lab blocked.*It did not start/s);
+  await page.picture('design blocked');
+  await button(page, 'Ignore and Run Again').click();
+  await page.asked('take-trial-step');
+  assert.deepEqual(page.said.at(-1), { type: 'take-trial-step', text: 'test/netsplit/prices.drill.exs', button: 'Ignore and Run Again' });
+  assert.deepEqual(await violations(page.page), []);
 });
 
 for (const theme of ['Light Modern', 'Dark Modern'] as const) {

@@ -199,7 +199,13 @@ test('a two-node test failure has a column per node, and no Find a fix button wi
   await asked('design-store');
   assert.deepEqual(await page.getByRole('columnheader').allTextContents(), ['Step', 'Node a', 'Node b']);
   assert.deepEqual(await page.locator('tbody strong').allTextContents(), ['✕ The write', 'Both nodes restart', '✕ The read']);
-  assert.equal(await page.getByRole('button', { name: /Find a fix|Save|Verify/ }).count(), 0);
-  assert.equal(await page.getByText('To check your fix, choose “Run again”').count(), 1);
+  assert.equal(await page.getByRole('button', { name: /Find a fix|Save/ }).count(), 0);
+  await page.getByRole('button', { name: 'Verify my fix' }).click();
+  await asked('verify-fix');
   assert.deepEqual(await violations(page), []);
+});
+
+test('a page that 0.8.0 stored still says that a secret keeps the race out of a file', async () => {
+  const { page } = await open({ ...shown, isSaved: false, failure: { ...failure, raceFile: undefined, raceFileWithheld: true } });
+  await page.getByText('It cannot be saved as a race file: it would hold a secret.').waitFor();
 });

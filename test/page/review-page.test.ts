@@ -1,10 +1,21 @@
 /** The page that shows a review of a cluster. */
+
 import assert from 'node:assert/strict';
+import path from 'node:path';
 import test, { after } from 'node:test';
+import { reviewOf as reviewOfRoot } from '../../cli/src/commands/review';
+import { openWorkspace } from '../../cli/src/lint/open-workspace';
+import { documentOf } from '../../core/review/document';
 import { closeBrowser, openStatic, picture, themeNames, violations, violationsIn } from './browser';
 import { reviewHtml as pageOf, reviewOf } from './samples';
 
 after(closeBrowser);
+
+/** The JSON report of `reviewOf` lacks the drill files, which only the editor gets. */
+async function wholeReviewOf(project: string) {
+  const cwd = process.cwd();
+  return documentOf(await reviewOfRoot(path.resolve(project), { cwd, note() {} }, await openWorkspace(cwd, [project], {})));
+}
 
 const inventory = reviewOf('examples/inventory');
 const mesh = reviewOf('test/fixtures/projects/mesh-of-120');
@@ -130,8 +141,8 @@ for (const theme of themeNames) {
 }
 
 test('the page names no command of Netsplit’s command line, and shows a drill as a file to copy', async () => {
-  const gifts = reviewOf('examples/gifts');
-  for (const review of [inventory, mesh, gifts, reviewOf('examples/polls'), reviewOf('examples/prices')])
+  const gifts = await wholeReviewOf('examples/gifts');
+  for (const review of [inventory, mesh, gifts, await wholeReviewOf('examples/polls'), await wholeReviewOf('examples/prices')])
     assert.doesNotMatch(pageOf(review), /netsplit(?: |%20)[a-z]/);
   const page = await openStatic(pageOf(gifts));
   const copied = await page
@@ -166,4 +177,11 @@ test('a project that may run alone has “Before a second node”, and its parti
   await page.locator('#evidence > summary').click();
   assert.equal(await page.locator('.split').isVisible(), true);
   assert.deepEqual(await violations(page), []);
+});
+
+test('a cluster has “State on each node”, with links to the code', async () => {
+  const points = [{ kind: 'table' as const, text: 'Check: `:votes`.', at: [{ path: 'lib/votes.ex', line: 4 }] }];
+  const { secondNode: _, ...clustered } = inventory;
+  const page = await openStatic(pageOf({ ...clustered, stateOnEachNode: { summary: 'This list may be incomplete.', points } }));
+  assert.equal(await page.getByRole('region', { name: 'State on each node' }).getByRole('link', { name: 'lib/votes.ex' }).count(), 1);
 });

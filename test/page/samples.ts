@@ -1,10 +1,12 @@
 /** Sample content for every kind of page, so that tests can compare them. */
+
 import { execFileSync } from 'node:child_process';
 import type { Page } from 'playwright-core';
 import { pageStateVersion as diagnosisFormat } from '../../client/webview/diagnosis/messages';
 import { pageStateVersion as drillFormat } from '../../client/webview/drill/messages';
-import { type Failure, pageStateVersion as raceFormat, type ShownRace, type Step } from '../../client/webview/race/messages';
+import { pageStateVersion as raceFormat, type ShownRace } from '../../client/webview/race/messages';
 import { reviewPage } from '../../client/webview/review/page';
+import type { FailureView, StepView } from '../../core/picture/view';
 import { documentOf, type ReviewDocument } from '../../core/review/document';
 import { investigateDiagnosis } from '../../doctor/investigation';
 import { htmlOf } from '../../lab/drill/picture/document';
@@ -13,9 +15,9 @@ import { cause, cluster } from '../support/diagnoses';
 import { twoLeaders } from '../support/drill-stories';
 import { openPage, openStatic, type PageOptions } from './browser';
 
-const step = (side: Step['side'], label: string, line: number): Step => ({ side, node: side, label, path: 'lib/shop.ex', line });
+const step = (side: StepView['side'], label: string, line: number): StepView => ({ side, node: side, label, path: 'lib/shop.ex', line });
 
-export const raceFailure: Failure = {
+export const raceFailure: FailureView = {
   rule: 'race-not-serializable',
   message: 'Shop.buy/2 races with itself: both calls succeed, but in any serial order one is refused.',
   path: 'lib/shop.ex',
@@ -33,7 +35,7 @@ export const raceFailure: Failure = {
   raceFile: { name: 'shop_buy.race.exs', text: 'version 1\n' },
 };
 
-export const crashFailure: Failure = {
+export const crashFailure: FailureView = {
   rule: 'race-half-done',
   message: 'Shop.pay/1 stays half done if it crashes after `UPDATE orders`: the retry inserts no `Shop.Ship` job.',
   path: 'lib/shop.ex',

@@ -50,5 +50,5 @@ export async function followGuide(cwd: string, verifyFlags: readonly string[], e
     assert.ok(shows(shown, stdout), `$ ${command}\n${stdout}${stderr}`);
     statuses.push(`${name} ${status}`);
   }
-  assert.deepEqual(statuses, ['drill 1', 'check 0', 'verify 0', 'drill 1']);
+  assert.deepEqual(statuses, ['drill 1', 'check 0', 'drill 1', 'verify 0']);
 }

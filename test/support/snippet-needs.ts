@@ -1,42 +1,34 @@
 /** Inserts snippets into a project in memory, and accepts what the editor then offers. */
 import './parser';
-import type { ReleaseSetup } from '../../core/libraries/release-setup';
 import { applicationAt } from '../../core/project/application';
-import { unread } from '../../design/code/deployment/existing';
 import { knownNamesIn } from '../../design/code/known-names';
 import { projectFacts } from '../../design/code/project';
-import {
-  type Application,
-  type SnippetDocument,
-  type SnippetNeeds,
-  snippetOffers,
-  snippetsInDocument,
-} from '../../design/code/snippet-needs';
+import { type SnippetDocument, type SnippetOffer, snippetOffers, snippetsInDocument } from '../../design/code/snippet-needs';
 import { bodyFor, isConfiguration } from '../../design/code/snippets';
-import type { ProjectFacts } from '../../design/code/types';
+import type { Application, ProjectFacts } from '../../design/code/types';
 import { projectOf } from './formation';
 import { expand, snippet, snippets } from './snippets';
 
 export type Files = Readonly<Record<string, string>>;
 
-/** Core's outline of the application at the root of `files`, and no deployment. */
-function setupOf(files: Files): ReleaseSetup {
-  const own = Object.entries(files).filter(([path]) => /^(?:mix\.exs$|lib\/)/.test(path));
-  return { ...unread, application: applicationAt(projectOf(Object.fromEntries(own)), '') };
-}
+/** Core's outline of the application at the root of `files`. */
+const applicationOf = (files: Files) =>
+  applicationAt(projectOf(Object.fromEntries(Object.entries(files).filter(([path]) => /^(?!\.\.\/).*\.exs?$/.test(path)))), '');
+
+export const sourcesOf = (files: Files) => [...(applicationOf(files)?.sources.values() ?? [])];
 
 export const factsOf = (files: Files, now = Date.UTC(2030, 0)) =>
   projectFacts({
     now,
-    setup: async () => setupOf(files),
+    application: applicationOf(files),
     read: async (path) => files[path],
     list: async (folder) => Object.keys(files).flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : [])),
   });
 
 export const offersOf = (document: SnippetDocument, project: ProjectFacts, applications: readonly Application[] = []) =>
-  snippetOffers(snippetsInDocument(snippets, document), snippets.filter(isConfiguration), document, project, applications);
+  snippetOffers(snippetsInDocument(snippets, document), snippets.filter(isConfiguration), document, { ...project, applications });
 
-export function snippetNeeds(document: SnippetDocument, project: ProjectFacts): SnippetNeeds {
+export function snippetNeeds(document: SnippetDocument, project: ProjectFacts): Omit<SnippetOffer, 'folder'> {
   const [{ folder: _folder, ...needs } = { folder: '.', matches: [], files: [], notes: [] }] = offersOf(document, project);
   return needs;
 }
@@ -52,7 +44,7 @@ export async function withNeeds(files: Files, path: string): Promise<Files> {
 /** Completes a prefix at the end of a file, after an empty line. */
 export async function withSnippet(files: Files, prefix: string, path: string): Promise<Files> {
   const project = await factsOf(files);
-  const body = bodyFor(snippet(prefix), { project, path, known: knownNamesIn([files[path] ?? '', ...Object.values(files)], project) });
+  const body = bodyFor(snippet(prefix), { project, path, known: knownNamesIn(files[path] ?? '', project, sourcesOf(files)) });
   return { ...files, [path]: (files[path] ? `${files[path]}\n` : '') + expand({ ...snippet(prefix), body: [body] }, path) };
 }
 

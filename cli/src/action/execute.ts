@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { withoutSignature } from '../files/earlier-output';
 import type { ExitStatus } from '../terminal/host';
 import { shellQuote } from '../terminal/text';
 import type { Plan, PlannedCommand } from './plan';
@@ -46,7 +47,7 @@ export async function runPlannedCommand(command: PlannedCommand, { cwd, reports 
   const [code, signal] = await once(child, 'close');
 
   const report: CommandResult['report'] = (format) =>
-    existsSync(fileOf(reportExtensions[format])) ? readFileSync(fileOf(reportExtensions[format]), 'utf8') : '';
+    existsSync(fileOf(reportExtensions[format])) ? withoutSignature(readFileSync(fileOf(reportExtensions[format]), 'utf8')) : '';
   // Trust the exit code only if there is a report: Node also exits with 1 when it crashes, and `--help` with 0.
   if ((code === 0 || code === 1) && existsSync(fileOf(reportExtensions.sarif))) return { command, status: code, problem: '', report };
   const ending = code === 2 ? '' : `It exited with ${signal ?? code}, without a complete report.`;

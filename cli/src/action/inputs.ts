@@ -1,10 +1,9 @@
 /** Reads and validates the inputs of action.yml, before any command runs. */
+import { labOptions } from '../../../core/lab/options';
 import { flags as checkFlags } from '../check/options';
-import { ownFlags as drillFlags } from '../drill/options';
 import { Failure } from '../failure';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
 import { asChoice, type ParsedArguments, parseArguments } from '../options/arguments';
-import { ownFlags as raceFlags } from '../race/options';
 import { splitShellWords } from './words';
 
 const commandNames = ['check', 'race', 'drill'] as const;
@@ -19,7 +18,11 @@ export interface Inputs {
   readonly changedSince: string;
 }
 
-const flagsByCommand = { check: checkFlags, race: { ...raceFlags, ...sharedLabFlags }, drill: { ...drillFlags, ...sharedLabFlags } };
+const flagsByCommand = {
+  check: checkFlags,
+  race: { ...labOptions.race, ...sharedLabFlags },
+  drill: { ...labOptions.drill, ...sharedLabFlags },
+};
 
 /** The flags that the action sets, and what to use instead. */
 const reservedFlags = {
@@ -46,7 +49,7 @@ export function readInputs(textOf: (input: string) => string): Inputs {
     .filter(isOn)
     .map((name) => ({ name, parsed: read(`${name}-args`, (text) => parseCommandArguments(name, text)) }));
   if (commands.length === 0) throw new Failure('Nothing to run. Set the input `check`, `race` or `drill` to true.');
-  const shard = read('shard', (text) => (text ? readRunOptions(parseArguments([`--shard=${text}`], raceFlags)).shard : undefined));
+  const shard = read('shard', (text) => (text ? readRunOptions(parseArguments([`--shard=${text}`], labOptions.race)).shard : undefined));
   const ofLab = commands.filter(({ name }) => name !== 'check');
   if (shard && ofLab.length === 0) throw new Failure('The input `shard` divides races and drills. Set `race` or `drill` to true.');
   return {

@@ -1,6 +1,7 @@
 /** Implements the MCP tool `doctor`. */
 
 import path from 'node:path';
+import { forAssistant } from '../../../core/lab/advice';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { createDoctor } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
@@ -13,7 +14,6 @@ import { Failure } from '../failure';
 import { projectAt } from '../options/project-argument';
 import { noColours, oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
-import { rewordForTool } from './wording';
 
 /** The maximum number of causes shown in detail, and of evidence lines per cause. */
 const maxDetailedItems = 3;
@@ -48,16 +48,16 @@ export async function diagnose(cwd: string, store: CacheStore, text?: string, fi
 
 function briefDiagnosis(diagnosis: Diagnosis): string {
   const { causes } = diagnosis;
-  const unknown = diagnosis.unknown.map((line) => rewordForTool(line, 'doctor'));
-  if (causes.length === 0) return rewordForTool(diagnosisText(diagnosis, noColours, false).trimEnd(), 'doctor');
+  const unknown = diagnosis.unknown.map((line) => forAssistant(line, 'doctor'));
+  if (causes.length === 0) return forAssistant(diagnosisText(diagnosis, noColours, false).trimEnd(), 'doctor');
   const first = causes
     .slice(0, maxDetailedItems)
     .flatMap(({ title, likelihood, evidence, confirm, fix }, index) => [
       `${index + 1}. ${title}${likelihood ? ` (${likelihood})` : ''}`,
       ...evidence.slice(0, maxDetailedItems).map((observation) => `Evidence: ${observationText(observation, noColours)}`),
       `Confirm (${confirm.language === 'sh' ? 'shell' : 'IEx'}${confirm.on ? ` on ${confirm.on}` : ''}): ${confirm.command}`,
-      `If so: ${rewordForTool(confirm.shows, 'doctor')}`,
-      `Fix: ${rewordForTool(fix, 'doctor')}`,
+      `If so: ${forAssistant(confirm.shows, 'doctor')}`,
+      `Fix: ${forAssistant(fix, 'doctor')}`,
     ]);
   const others = causes.slice(maxDetailedItems).map(({ title }) => title);
   return printableLines([...first, ...(others.length > 0 ? [`Further causes: ${others.join('; ')}.`] : []), ...unknown].join('\n'));

@@ -1,11 +1,13 @@
 /** Chooses the environment variables of a run from the user's shell and VS Code's settings, as the editor does for its own runs. */
+
 import { connect } from 'node:net';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import * as z from 'zod/v4';
+import type { LabTool } from '../../../core/lab/options';
 import { mcpShellName, mcpVariablesName, type ShellReply, type Variables, verifyVariables } from '../../../core/lab/variables';
 import { Failure } from '../failure';
-import type { LabTool, ToolRequest } from './arguments';
+import type { LabRequest } from './arguments';
 import { filesBelow } from './project-files';
 
 const variablesSchema = z.record(z.string(), z.string()).default({});
@@ -24,7 +26,7 @@ export async function shellEnvironment(directory: string, signal: AbortSignal): 
 }
 
 /** `named` are the absolute paths of the request's `files`. */
-export function editorVariables(tool: LabTool, request: ToolRequest<LabTool>, directory: string, named: readonly string[]): Variables {
+export function editorVariables(tool: LabTool, request: LabRequest, directory: string, named: readonly string[]): Variables {
   const settings = readSettings();
   if (tool !== 'verify') return settings['fromTests' in request && request.fromTests ? 'race' : tool];
   const files =
@@ -33,7 +35,8 @@ export function editorVariables(tool: LabTool, request: ToolRequest<LabTool>, di
       : ['test/netsplit', 'apps'].flatMap((folder) => filesBelow(path.join(directory, folder)));
   const kinds = ['race', 'drill'] as const;
   const used = kinds.filter((kind) => files.some((file) => file.endsWith(`.${kind}.exs`)));
-  const variables = verifyVariables(used.length > 0 ? used : kinds, settings);
+  const usual = 'fromTests' in request && request.fromTests ? [] : kinds;
+  const variables = verifyVariables(used.length > 0 ? used : usual, settings);
   if ('env' in variables) return variables.env;
   throw new Failure(
     `${variables.conflict} differs between netsplit.race.env and netsplit.drill.env, so races and drills cannot be verified together. Name only one kind in \`files\`.`,

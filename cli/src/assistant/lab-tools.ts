@@ -1,17 +1,15 @@
 /** The tools that run the user's code, which only `--allow-run` adds. */
+
 import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
+import type { LabTool } from '../../../core/lab/options';
 import { Failure } from '../failure';
 import { readAllowed } from '../lab/allowed';
 import type { ParsedArguments } from '../options/arguments';
-import { type LabTool, type ToolRequest, toolInputSchemas } from './arguments';
-import { drillAnswer } from './drill-answer';
-import { checkedDirectory, runLab, type ToolCallContext } from './lab';
+import { type LabRequest, toolInputSchemas } from './arguments';
+import { checkedDirectory, runLab } from './lab';
 import { PendingRuns } from './pending-runs';
-import { raceAnswer } from './race-answer';
-import { twoNodesAnswer } from './two-nodes-answer';
-import { verifyAnswer } from './verify-answer';
 
 /** Tells an assistant why it lacks these tools. */
 export const consentNeededNotice =
@@ -24,6 +22,24 @@ export const waitNotice =
 const alwaysOfflineNotice = 'The user has made every run of this server offline, so no argument turns that off.';
 
 const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
+
+const toolTexts: Readonly<Record<LabTool, Readonly<Record<'title' | 'description', string>>>> = {
+  race: {
+    title: 'Run the project’s code to find races',
+    description:
+      'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Other machines are blocked. Use it when you suspect a race. Default: all race files.',
+  },
+  drill: {
+    title: 'Run the project’s code through partitions and crashes',
+    description:
+      'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Other machines are blocked. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
+  },
+  verify: {
+    title: 'Run the project’s code before and after a fix',
+    description:
+      'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Other machines are blocked. Use it when you have a fix. Answers fixed, not fixed, worse, not reproduced or inconclusive.',
+  },
+};
 
 export function registerLabTools(server: McpServer, cwd: string, parsed: ParsedArguments): void {
   const isAlwaysOffline = parsed.has('offline');
@@ -41,8 +57,8 @@ export function registerLabTools(server: McpServer, cwd: string, parsed: ParsedA
 
   const runs = new PendingRuns(disconnected.signal);
   const handler =
-    <Arguments extends ToolRequest<LabTool>>(tool: LabTool, run: (request: Arguments, call: ToolCallContext) => Promise<string>) =>
-    async (given: Arguments, { signal, sendNotification, _meta }: RequestHandlerExtra<ServerRequest, ServerNotification>) => {
+    (tool: LabTool) =>
+    async (given: LabRequest, { signal, sendNotification, _meta }: RequestHandlerExtra<ServerRequest, ServerNotification>) => {
       const progressToken = _meta?.progressToken;
       let sent = 0;
       const progress = (message: string) => {
@@ -54,46 +70,19 @@ export function registerLabTools(server: McpServer, cwd: string, parsed: ParsedA
       const directory = await checkedDirectory(request, cwd);
       const call = { cwd, directory, userFlags, signal: AbortSignal.any([signal, disconnected.signal]), progress };
       const text = await runs
-        .answer(tool, request, call, (context) => run(request, context))
+        .answer(tool, request, call, (context) => runLab(tool, request, context))
         .catch((error: unknown) => {
-          const blamesOffline = isAlwaysOffline && error instanceof Failure && error.message.includes('offline');
-          throw blamesOffline ? new Failure(`${error.message}\n${alwaysOfflineNotice}`) : error;
+          throw isAlwaysOffline && error instanceof Failure ? new Failure(`${error.message}\n${alwaysOfflineNotice}`) : error;
         });
       return { content: [{ type: 'text' as const, text }] };
     };
 
-  server.registerTool(
-    'race',
-    {
-      description:
-        'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Other machines are blocked. Use it when you suspect a race. Default: all race files.',
-      inputSchema: toolInputSchemas.race,
-      annotations: { title: 'Run the project’s code to find races', ...runsCodeAnnotations },
-    },
-    handler('race', (request: ToolRequest<'race'>, call) => runLab('race', request, call, raceAnswer)),
-  );
-
-  server.registerTool(
-    'drill',
-    {
-      description:
-        'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Other machines are blocked. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
-      inputSchema: toolInputSchemas.drill,
-      annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
-    },
-    handler('drill', (request: ToolRequest<'drill'>, call) =>
-      request.fromTests ? runLab('drill', request, call, twoNodesAnswer) : runLab('drill', request, call, drillAnswer),
-    ),
-  );
-
-  server.registerTool(
-    'verify',
-    {
-      description:
-        'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Other machines are blocked. Use it when you have a fix. Answers fixed, not fixed, worse, not reproduced or inconclusive.',
-      inputSchema: toolInputSchemas.verify,
-      annotations: { title: 'Run the project’s code before and after a fix', ...runsCodeAnnotations },
-    },
-    handler('verify', (request: ToolRequest<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
-  );
+  for (const tool of ['race', 'drill', 'verify'] as const) {
+    const { title, description } = toolTexts[tool];
+    server.registerTool(
+      tool,
+      { description, inputSchema: toolInputSchemas[tool], annotations: { title, ...runsCodeAnnotations } },
+      handler(tool),
+    );
+  }
 }

@@ -1,4 +1,5 @@
 /** Runs the CLI command behind the MCP tools `race`, `drill` and `verify` in a child process, and reads its events. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
@@ -6,12 +7,16 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { mcpVariablesName, withOwnNodeOptions } from '../../../core/lab/variables';
+import type { FrontEnd } from '../../../core/lab/advice';
+import type { LabTool } from '../../../core/lab/options';
+import { positionText, type RunProgress } from '../../../core/lab/progress';
+import { frontEndName, mcpVariablesName, withOwnNodeOptions } from '../../../core/lab/variables';
+import type { RunView } from '../../../core/picture/view';
 import { Failure } from '../failure';
-import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
+import { paint } from '../lab/paint';
+import { type LabRequest, toCommandLineFlags } from './arguments';
 import { editorVariables, shellEnvironment } from './editor-variables';
 import { openProject } from './project';
-import { rewordForTool, rewordReportAdvice } from './wording';
 
 /** The context of one tool call. Aborting `signal` stops the nodes. */
 export interface ToolCallContext {
@@ -27,15 +32,8 @@ export interface ToolCallContext {
 type CommandEvent =
   | { readonly type: 'message' | 'result'; readonly text: string }
   | { readonly type: 'blocked' | 'refused' | 'planned' | 'started' | 'finished' }
-  | {
-      readonly type: 'progress';
-      readonly finished: number;
-      readonly total: number;
-      readonly schedules?: number;
-      readonly text?: string;
-      readonly test?: string;
-    }
-  | { readonly type: 'report' }
+  | RunProgress
+  | { readonly type: 'report'; readonly view: RunView }
   | { readonly type: 'error'; readonly message: string };
 
 /**
@@ -44,11 +42,11 @@ type CommandEvent =
 const heartbeatMs = 10_000;
 
 /** The absolute paths of a request's `files`, without their line numbers. */
-export const namedFiles = ({ files = [] }: ToolRequest<LabTool>, directory: string): readonly string[] =>
+export const namedFiles = ({ files = [] }: LabRequest, directory: string): readonly string[] =>
   files.map((file) => path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
 
 /** Returns the directory that a request names. Throws a Failure if any of its paths leads out of the project. */
-export async function checkedDirectory(request: ToolRequest<LabTool>, cwd: string): Promise<string> {
+export async function checkedDirectory(request: LabRequest, cwd: string): Promise<string> {
   const { assertContains } = await openProject(cwd);
   const { path: given = '.', copy = [] } = request;
   const directory = path.resolve(cwd, given);
@@ -58,19 +56,13 @@ export async function checkedDirectory(request: ToolRequest<LabTool>, cwd: strin
   return directory;
 }
 
-/**
- * Runs the command and returns the tool's answer, which `answerOf` builds from the JSON report and stderr. Throws a Failure if the run had
- * an error or was inconclusive.
- */
-export async function runLab<Json>(
+/** Runs the command, and returns its view as text, followed by its stderr. Throws a Failure if the run had an error or was inconclusive. */
+export async function runLab(
   tool: LabTool,
-  request: ToolRequest<LabTool>,
+  request: LabRequest,
   { directory, userFlags, signal, progress }: ToolCallContext,
-  answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
-  const { path: _path, wait: _wait, files = [], ...settings } = request;
-  const args = [tool, ...toCommandLineFlags(settings), ...userFlags, '--format=events', '--', ...files];
-  const reword = (message: string) => rewordForTool(message, tool, request);
+  const args = [tool, ...toCommandLineFlags(tool, request), ...userFlags, '--format=events', '--', ...(request.files ?? [])];
   const variables = editorVariables(tool, request, directory, namedFiles(request, directory));
   const waiting = setInterval(() => progress('Waiting for the prompt of the user’s shell. VS Code may ask them about it.'), heartbeatMs);
   const shell = await shellEnvironment(directory, signal).finally(() => clearInterval(waiting));
@@ -83,6 +75,7 @@ export async function runLab<Json>(
     env: {
       ...withOwnNodeOptions({ ...shell, ...variables }, process.env),
       [mcpVariablesName]: undefined,
+      [frontEndName]: 'assistant' satisfies FrontEnd,
       ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE,
     },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -92,7 +85,7 @@ export async function runLab<Json>(
   let stage = 'Starting';
   const heartbeat = setInterval(() => progress(stage), heartbeatMs);
   const setStage = (message: string) => {
-    stage = reword(message);
+    stage = message;
     progress(stage);
   };
   try {
@@ -101,10 +94,10 @@ export async function runLab<Json>(
       text(child.stderr as Readable),
       once(child, 'close'),
     ]);
-    if (last?.type === 'error') throw new Failure(reword(last.message));
-    const notes = reword(stderr.replace(/^netsplit: /gm, '').trim());
+    if (last?.type === 'error') throw new Failure(last.message);
+    const notes = stderr.replace(/^netsplit: /gm, '').trim();
     if (last?.type !== 'report') throw new Failure(notes || 'The run ended without a report.');
-    const answer = answerOf(rewordReportAdvice(last, reword) as Json, notes);
+    const answer = paint({ ...last.view, afterword: [...(last.view.afterword ?? []), ...notes.split('\n').filter(Boolean)] }).trimEnd();
     if (status !== 0 && status !== 1) throw new Failure(answer);
     return answer;
   } finally {
@@ -121,10 +114,7 @@ async function readEvents(input: Readable, progress: (message: string) => void):
     last = JSON.parse(line) as CommandEvent;
     if (last.type === 'message' || last.type === 'result') progress(last.text);
     if (last.type === 'progress' && last.total === 0 && last.text) progress(last.text);
-    else if (last.type === 'progress')
-      progress(
-        `${last.test ? 'Test' : 'Scenario'} ${Math.min(last.finished + 1, last.total)} of ${last.total}, ${last.test ?? last.text ?? `run ${last.schedules}`}`,
-      );
+    else if (last.type === 'progress') progress(`${positionText(last)}, ${last.test ?? last.text ?? `run ${last.schedules}`}`);
   }
   return last;
 }

@@ -1,11 +1,13 @@
 /** Keeps a run going after its call has answered "Still running", and gives its result to a later call with the same arguments. */
+
 import path from 'node:path';
+import type { LabTool } from '../../../core/lab/options';
 import { knowledgeBasePaths } from '../../../design/shared/learnings';
 import { isWithin } from '../../../host/paths';
 import { Failure } from '../failure';
 import { abbreviateList } from '../lab/summary';
 import { oneLine } from '../terminal/text';
-import type { LabTool, ToolRequest } from './arguments';
+import type { LabRequest } from './arguments';
 import { namedFiles, type ToolCallContext } from './lab';
 import { changedFiles, isCode, stampFiles } from './project-files';
 
@@ -22,7 +24,7 @@ export class PendingRuns {
   constructor(private readonly disconnected: AbortSignal) {}
 
   /** Answers a call, within its `wait` if it has one. Cancelling the last call that waits for a run stops that run. */
-  async answer(tool: LabTool, { wait, ...request }: ToolRequest<LabTool>, call: ToolCallContext, start: Start): Promise<string> {
+  async answer(tool: LabTool, { wait, ...request }: LabRequest, call: ToolCallContext, start: Start): Promise<string> {
     const deadline = wait === undefined ? undefined : performance.now() + wait * 1000;
     const key = `${tool} ${JSON.stringify(request, Object.keys(request).sort())}`;
     const earlier = this.#runs.get(key);
@@ -43,7 +45,7 @@ export class PendingRuns {
     return resultOf(run, tool);
   }
 
-  #start(key: string, request: ToolRequest<LabTool>, call: ToolCallContext, start: Start): PendingRun {
+  #start(key: string, request: LabRequest, call: ToolCallContext, start: Start): PendingRun {
     const others = [...this.#runs].filter(([other, { hasEnded }]) => other !== key && !hasEnded).map(([other]) => other);
     if (others.length >= maxRunning)
       throw new Failure(`Not started: ${others.length} runs have not ended. First get the result of one:\n${others.join('\n')}`);
@@ -117,7 +119,7 @@ class PendingRun {
 }
 
 /** Returns a function that lists the files changed since now, except those that the run writes itself or would not have run. */
-function watchFiles(request: ToolRequest<LabTool>, { cwd, directory }: ToolCallContext): () => readonly string[] {
+function watchFiles(request: LabRequest, { cwd, directory }: ToolCallContext): () => readonly string[] {
   const before = stampFiles(directory, cwd);
   const named = namedFiles(request, directory);
   const matters = (file: string) => {

@@ -1,8 +1,10 @@
 /** The Model Context Protocol server that `netsplit mcp` runs, and its read-only tools. */
+
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
+import { forAssistant } from '../../../core/lab/advice';
 import type { Situation } from '../../../design/decide/types';
 import { createMemoryCacheStore } from '../../../host/memory-cache';
 import { Failure } from '../failure';
@@ -14,14 +16,13 @@ import { flags } from './flags';
 import { consentNeededNotice, registerLabTools, waitNotice } from './lab-tools';
 import { instructions, registerPrompts } from './prompts';
 import { check, decide, explainRule, reopenDecision, reviewCluster } from './tools';
-import { rewordForTool } from './wording';
 
 declare const NETSPLIT_VERSION: string;
 
 const readOnlyAnnotations = { readOnlyHint: true, openWorldHint: false };
 
 /**
- * Wraps a tool as an MCP handler, and rewords its errors. Each tool rewords its own answer, because only the tool knows which parts are the
+ * Wraps a tool as an MCP handler, and words the flags in its errors. Each tool does that for its own answer, because only the tool knows which parts are the
  * user's text.
  */
 function toolHandler<Tool extends ToolName>(tool: Tool, answer: (request: ToolRequest<Tool>) => string | Promise<string>) {
@@ -29,7 +30,7 @@ function toolHandler<Tool extends ToolName>(tool: Tool, answer: (request: ToolRe
     try {
       return { content: [{ type: 'text' as const, text: await answer(request) }] };
     } catch (error) {
-      throw error instanceof Failure ? new Failure(rewordForTool(error.message, tool, request)) : error;
+      throw error instanceof Failure ? new Failure(forAssistant(error.message, tool)) : error;
     }
   };
 }

@@ -1,5 +1,6 @@
 /** Implements the MCP tools `check`, `explain_rule`, `review_cluster` and `decide`. Their answers are kept short. */
 
+import { forAssistant } from '../../../core/lab/advice';
 import { mergedFindingsOf } from '../../../core/lint/causes';
 import { explainBriefly } from '../../../core/lint/explain';
 import { labRule } from '../../../core/lint/lab-rules';
@@ -28,7 +29,7 @@ import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
 import { Failure } from '../failure';
 import { conflictLines, noEditLines } from '../format/edit-remarks';
-import { suggestionDiff } from '../format/suggestion-diff';
+import { suggestionDiff, withSecretAdvice } from '../format/suggestion-diff';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
 import { fileSyntax } from '../lab/file-syntax';
 import { lintPaths } from '../lint/lint-paths';
@@ -40,7 +41,6 @@ import { describeCoverage, findingsOf, mergeResultsByCause, severities, suggesti
 import { oneLine, printableLines } from '../terminal/text';
 import { codeMarkdown, newServiceLines } from './decide-answer';
 import { openProject } from './project';
-import { rewordForTool } from './wording';
 
 const maxFindingsPerAnswer = 15;
 
@@ -74,7 +74,7 @@ export async function check(
     const described = (kind: string) => (prepared: PreparedSuggestion) => [
       `  ${kind}: ${oneLine(prepared.title)}${kind === 'Fix' ? '' : ` [class: ${prepared.class}]`}`,
       ...(prepared.caveat ? [`    ${oneLine(prepared.caveat)}`] : []),
-      ...suggestionDiff(prepared, path, before.documents).map((changed) => `    ${changed}`),
+      ...withSecretAdvice(suggestionDiff(prepared, path, before.documents)).map((changed) => `    ${changed}`),
     ];
     // No diff is given, because an assistant would apply it.
     const withConflicts = (prepared: PreparedSuggestion) => [
@@ -111,7 +111,7 @@ function truncateList(lines: readonly string[], what: string): readonly string[]
 
 export function explainRule(id: string): string {
   const tool = (['race', 'drill'] as const).find((name) => id.startsWith(`${name}-`)) ?? 'check';
-  return rewordForTool(fileSyntax.get(id) ?? rulePage(id), tool);
+  return forAssistant(fileSyntax.get(id) ?? rulePage(id), tool);
 }
 
 function rulePage(id: string): string {
@@ -130,7 +130,7 @@ export async function reviewCluster(cwd: string, store: CacheStore, path = '.', 
   const document = documentOf(review);
   const markdown = evidence ? reviewMarkdown(document, true) : answersMarkdown(document);
   // Put the disclaimer before the first section, next to the verdict that it qualifies.
-  return printableLines(rewordForTool(markdown.replace(/^## /m, `${reviewDisclaimer}\n\n## `), 'review_cluster'));
+  return printableLines(forAssistant(markdown.replace(/^## /m, `${reviewDisclaimer}\n\n## `), 'review'));
 }
 
 interface DecisionExtras {
@@ -185,7 +185,7 @@ async function decisionText(
 ): Promise<string> {
   const report = { ...decided, code: await judgedCode(decided.code, cwd, workspace) };
   if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
-  const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
+  const text = forAssistant(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
   if (!code) return text;
   const warnings = report.code.files.length > 0 ? warningLines(warningsOf(report).filter(({ title }) => title !== leftToYouTitle)) : [];
   return [text, '', printableLines([...warnings, codeMarkdown(await checkedCode(report.code, cwd, workspace))].join('\n'))].join('\n');

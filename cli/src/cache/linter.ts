@@ -12,8 +12,9 @@ import { type FileJob, type FileLinter, type LintJob, mayHaveEdits } from '../li
 import type { Cache } from './index';
 
 interface StoredFindings extends StoredResult {
-  /** The line widths for which the edits were formatted. */
-  readonly widths: string;
+  /** The line width for which the edits were formatted. Undefined if the fixes have not been through the gate. */
+  readonly width: number | undefined;
+  readonly hasSuggestions: boolean;
 }
 
 /** A file has one result of each kind, so that a run of one kind does not replace the results of another. */
@@ -21,7 +22,7 @@ type FindingsKind = (typeof kindsOfAllRules)[number] | 'findings of some rules';
 
 const kindsOfAllRules = ['findings', 'findings with fixes', 'findings with suggestions'] as const;
 
-/** With `ignoresEdits`, the findings may have the edits of another run, or none. */
+/** With `ignoresEdits`, the findings may have the edits of another run, or none. A job with `fixFormatting` still gets its own fixes. */
 export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cache, ignoresEdits = false): FileLinter {
   const byId = new Map(rules.map((rule) => [rule.id, rule]));
   const hasAllRules = rules.length === allRules.length;
@@ -47,17 +48,22 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const findingsSlot = (job: LintJob, kind: FindingsKind): CacheSlot =>
     slotOf(job, kind, [job.settings.identity(), rulesKey, ...job.candidates.map(({ id }) => id)].join());
 
-  /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
+  /** Findings that depend on the old version of the project are not cached, because the cache serves one version. */
   function findingsFor(job: LintJob): StoredFindings | undefined {
     if (job.previous) return undefined;
-    const find = (kind: FindingsKind) => cache.of(job.settings.root).find<StoredFindings>(findingsSlot(job, kind));
-    const own = find(kindOf(job));
-    if (own?.widths === widthsOf(job)) return own;
-    // The kinds differ only in the edits of the findings, so a result whose findings cannot have any serves every format.
-    const other = own ?? (hasAllRules ? firstFound(kindsOfAllRules, find) : undefined);
-    return ignoresEdits || !other?.findings.some((stored) => mayHaveEdits({ ...stored, rule: byId.get(stored.rule) as Rule }))
-      ? other
-      : undefined;
+    const own = kindOf(job);
+    return firstFound(hasAllRules ? new Set([own, ...kindsOfAllRules]) : [own], (kind) => {
+      const stored = cache.of(job.settings.root).find<StoredFindings>(findingsSlot(job, kind));
+      return stored && serves(stored, job) ? stored : undefined;
+    });
+  }
+
+  /** The kinds differ only in the edits of the findings, so a result whose findings cannot have any serves every job. */
+  function serves({ findings, width, hasSuggestions }: StoredFindings, job: LintJob): boolean {
+    const hasSameFixes = width === job.fixFormatting?.width;
+    if (hasSameFixes && hasSuggestions === (job.formatting !== undefined)) return true;
+    if (ignoresEdits && (!job.fixFormatting || hasSameFixes || (width === undefined && !findings.some(({ fix }) => fix)))) return true;
+    return !findings.some((stored) => mayHaveEdits({ ...stored, rule: byId.get(stored.rule) as Rule }));
   }
 
   return {
@@ -72,7 +78,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
         return cache.of(job.settings.root).compute(
           findingsSlot(job, kindOf(job)),
           () => linter.lint(job),
-          ({ result }) => (job.previous ? undefined : toStored(result, widthsOf(job))),
+          ({ result }) => (job.previous ? undefined : toStored(result, job)),
         );
       const result = fromStoredResult(known, byId);
       // Build the rest of the return value cheaply: without candidate rules, nothing is linted or parsed.
@@ -88,9 +94,7 @@ const slotOf = ({ settings: { root, path, file }, text }: Omit<FileJob, 'project
   key,
 });
 
-const widthsOf = ({ formatting, fixFormatting }: LintJob): string => `${formatting?.width} ${fixFormatting?.width}`;
-
-function toStored(result: LintResult, widths: string): StoredFindings | undefined {
+function toStored(result: LintResult, { formatting, fixFormatting }: LintJob): StoredFindings | undefined {
   const stored = toStoredResult(result);
-  return stored && { ...stored, widths };
+  return stored && { ...stored, width: fixFormatting?.width, hasSuggestions: formatting !== undefined };
 }

@@ -7,7 +7,7 @@ import { countWithNoun } from '../../../core/text/words';
 import { fixAsSuggestion } from '../../../core/workspace/fixing';
 import { readValidText, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
-import { writeCreated, writeFixed } from '../files/write-fixed';
+import { writeAll } from '../files/write-all';
 import { conflictLines, noEditLines } from '../format/edit-remarks';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
@@ -89,11 +89,15 @@ export async function applySuggestion(request: LintRequest, options: ApplyOption
     );
   }
   if (diff && isAccepted) {
-    host.stdout.write(changes.map((change) => patchOf(change, host, 'Remove `--diff` to apply the edit.')).join(''));
+    host.stdout.write(patchOf(changes, host, 'Remove `--diff` to apply the edit.'));
   } else {
     // A script could apply a patch, and with it conflicts that nobody has accepted.
     if (diff) host.note('this is not a patch; add `--accept-conflicts` for one');
-    else writeEditedFiles(changes, host);
+    else
+      writeAll(
+        changes.map(({ target, before, after }) => ({ file: target.file, before, after })),
+        host.cwd,
+      );
     host.stdout.write(`${suggestionDiff(chosen, shown, before.documents).join('\n')}\n`);
   }
   host.note(oneLine(`${diff ? 'would apply' : 'applied'}: ${chosen.title}`));
@@ -107,19 +111,4 @@ function adviceFor(finding: LintFinding): string {
   const design = designCommandOf(finding);
   const example = `For a corrected example, run \`netsplit explain ${finding.rule.id}\`.`;
   return oneLine([finding.message, example, ...(design ? [`To compare designs, run \`${design.command}\`.`] : [])].join(' '));
-}
-
-function writeEditedFiles(changes: readonly Change[], host: Host): void {
-  const written: string[] = [];
-  // New files come first: if one cannot be created, no code refers to it yet.
-  for (const { target, before, after } of changes.toSorted((a, b) => Number(b.before === undefined) - Number(a.before === undefined))) {
-    try {
-      if (before === undefined) writeCreated(target.file, after, host.cwd);
-      else writeFixed(target.file, before, after, host.cwd);
-    } catch (error) {
-      if (!(error instanceof Failure)) throw error;
-      throw new Failure(`${target.shown}: ${error.message}.${written.length > 0 ? ` Already changed: ${written.join(', ')}.` : ''}`);
-    }
-    written.push(target.shown);
-  }
 }

@@ -19,7 +19,7 @@ import { createLinter, type LintedFile } from '../../../core/workspace/linting';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
 import { resolveRelatedPath } from '../lint/collect-results';
-import type { Target } from '../lint/find-targets';
+import { ignoredTemplateNote, type Target } from '../lint/find-targets';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
 import { documentOf, lineRange, type ReportedFinding } from '../output/report';
 import { nearMissesAt } from './near-misses';
@@ -53,6 +53,7 @@ function describeLineResults(
   linted: LintedFile,
   { cwd, disk, rules, workspace, lowered = [] }: LintRequest,
 ): string {
+  if (target.settings.isIgnored) return ignoredTemplateNote;
   const { text, result, project, facts } = linted;
   const starts = lineStarts(text);
   const isHere = ({ range }: { readonly range: Range }): boolean => lineAt(starts, range.start) + 1 === line;

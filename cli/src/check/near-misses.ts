@@ -5,13 +5,14 @@
 
 import { maxCallDepth } from '../../../core/analysis/calls/call-graph';
 import { isTestOrScript, roleOf } from '../../../core/analysis/sources/file-role';
-import { type FileFacts, functionsIn } from '../../../core/elixir/facts';
-import { emptyConfiguration } from '../../../core/lint/configuration';
-import { isEnabled, type LintFinding, type LintOptions, lint, lintProject } from '../../../core/lint/linter';
-import { createPrefilter } from '../../../core/lint/prefilter';
+import { type FileFacts, functionsIn, onceFor } from '../../../core/elixir/facts';
+import { emptyConfiguration, type Level } from '../../../core/lint/configuration';
+import { isEnabled, type LintFinding, type LintOptions, type LintResult, lint, lintProject } from '../../../core/lint/linter';
+import { applicableRulesIn, createPrefilter } from '../../../core/lint/prefilter';
 import type { Finding, RelatedPlace, Rule, UnparsedFile } from '../../../core/lint/rule';
 import { levelOf } from '../../../core/lint/severity';
 import { withClusterSetting } from '../../../core/project/evidence';
+import { codeOf } from '../../../core/text/livebook';
 import { contains, overlaps, type Range } from '../../../core/text/positions';
 import { countWithNoun } from '../../../core/text/words';
 import type { LintedFile } from '../../../core/workspace/linting';
@@ -156,13 +157,33 @@ function nearMissFromLinter({ linted, line, ran }: NearMissQuery, rule: Rule, sc
   if (isOff && levelOf({ ...emptyConfiguration, profile: 'strict' }, rule, settings.path) === 'off')
     return because(`By its path this file is a ${roleOf(settings.path)}, where the rule is off.`);
   if (isOff && (settings.isConfigured(rule) || !rule.strict)) return because('The configuration turns the rule off.');
-  if (isOff || (finding.strict && !settings.strict)) return because('Only the strict profile reports it: pass `--strict`.');
-  if (!ran.includes(rule)) return because(whySkipped(rule, linted));
-  const others = [...result.findings, ...result.suppressed].filter((other) => findingOverlaps(other, scope));
+  const needsStrict = isOff || (finding.strict === true && !settings.strict);
+  const preface = needsStrict ? 'Only the strict profile has this finding, and `--strict` would not report it either. ' : '';
+  if (!(isOff ? isTriggered(rule, linted) : ran.includes(rule))) return because(preface + whySkipped(rule, linted));
+  const reported = needsStrict ? strictResultOf(linted) : result;
+  const own = nearest(reported.findings);
+  if (own && findingOverlaps(own, line)) return because('Only the strict profile reports it: pass `--strict`.');
+  if (own) return because('Only the strict profile reports it, and at this place.', { range: own.range });
+  const others = [...reported.findings, ...reported.suppressed].filter((other) => findingOverlaps(other, scope));
   const winner =
     others.find((other) => rule.yieldsTo?.includes(other.rule.id)) ?? others.find((other) => findingOverlaps(other, finding.range));
-  return winner && because(`It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
+  return winner && because(`${preface}It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
 }
+
+/** Whether the file meets the rule's triggers, whether or not the rule is on. */
+function isTriggered(rule: Rule, { settings, text, project, gate }: LintedFile): boolean {
+  const code = codeOf(settings.path, text);
+  return applicableRulesIn(project, gate.sources.of(settings.path, code), createPrefilter([rule])(code)).includes(rule);
+}
+
+/** Lints the file as `--strict` would. */
+const strictResultOf = onceFor((linted: LintedFile): LintResult => {
+  const { settings, gate } = linted;
+  const levelInStrict = (rule: Rule): Level =>
+    settings.isConfigured(rule) ? settings.levelOf(rule) : levelOf({ ...emptyConfiguration, profile: 'strict' }, rule, settings.path);
+  const candidates = gate.options.rules.filter((rule) => levelInStrict(rule) !== 'off' && isTriggered(rule, linted));
+  return lint(linted.facts(), { ...gate.options, candidates, levelOf: levelInStrict, strict: true });
+});
 
 const mutationTrial = (path: string, { range, change, apply }: Mutation): Trial => ({
   texts: new Map([[path, apply()]]),

@@ -62,7 +62,8 @@ Usage: netsplit check [FLAG…] [PATH…]
 
 PATH is a file or a directory (default: the working directory). In directories, Netsplit lints .ex, .exs and .livemd files,
 and files that configure how a project runs: vm.args, env.sh, Dockerfiles, fly.toml and YAML. It skips deps, _build,
-node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted.
+node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted,
+except an ignored rel/env.sh.eex or rel/vm.args.eex: those are only read for the release's settings.
 
 ${flagsAndExitStatusHelp(ownFlags, commonFlags)}
 
@@ -102,7 +103,7 @@ export function readOptions(parsed: ParsedArguments, host: Host): Options {
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
   requireCompanionFlag(parsed, 'choice', ['apply-suggestion']);
   requireCompanionFlag(parsed, 'accept-conflicts', ['apply-suggestion']);
-  rejectConflictingFlags(parsed, 'apply-suggestion', ['fix', 'why', 'changed-since', 'format']);
+  rejectConflictingFlags(parsed, 'apply-suggestion', ['fix', 'why', 'changed-since', 'format', 'output-file', 'write-baseline']);
   for (const given of parsed.positionals) rejectPathWithLine(given, host.cwd);
   const unsafe = parsed.has('unsafe-fixes');
   return {

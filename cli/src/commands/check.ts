@@ -62,9 +62,8 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readMergeBaseSnapshot(since, host.cwd, paths));
   const threads = createParserThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
-  // No cache when fixing: it covers one version of the project, and each fix makes a new one. None for `--why`, which must observe which
-  // files are parsed.
-  const cache = parsed.has('why') || options.fixing !== 'none' ? undefined : cacheOf(parsed, host);
+  // No cache for `--why`, which must observe which files are parsed.
+  const cache = parsed.has('why') ? undefined : cacheOf(parsed, host);
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
   const writesAny = (...names: readonly FormatName[]) => [options, ...options.outputs].some(({ format }) => names.includes(format));
@@ -202,7 +201,7 @@ async function explainProjects(targets: readonly Target[], { workspace, disk }: 
 }
 
 function writeReport(report: Report, linted: LintRun, targets: readonly Target[], options: Options, host: Host): void {
-  if (options.diff) host.stdout.write(linted.fixes.map((fix) => patchOf(fix, host)).join(''));
+  if (options.diff) host.stdout.write(patchOf(linted.fixes, host));
   else {
     const text = formats[options.format](report, coloursFor(host.stdout, host.env));
     const isForPerson = host.stdout.isTTY && options.format === 'pretty';

@@ -104,18 +104,20 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
     {
       findings: findingsFrom(diagnosis.causes, rules, asked, { input: logs[0] ?? shown('mix.exs'), shown, textOf }),
       baselineOf: () => baselineOf(manifest),
-      conclusion: (summary) => describeDiagnosis(diagnosis, summary),
-      pretty(report, colours) {
-        const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));
-        const left = { ...diagnosis, causes: diagnosis.causes.filter(({ id }) => reported.has(id)) };
-        const text = diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), report.conclusion);
-        return host.stdout.isTTY ? withMixPrefix(text, host.env) : text;
-      },
-      // `JSON.stringify` escapes only the control characters below U+0020, so `printableLines` handles the rest.
-      json(report) {
-        const { version, ...rest } = jsonReport(report);
-        return `${printableLines(JSON.stringify({ version, ...diagnosis, ...rest }, null, 2))}\n`;
-      },
+      describe: ({ summary }) => ({
+        conclusion: describeDiagnosis(diagnosis, summary),
+        pretty(report, colours) {
+          const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));
+          const left = { ...diagnosis, causes: diagnosis.causes.filter(({ id }) => reported.has(id)) };
+          const text = diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), report.conclusion);
+          return host.stdout.isTTY ? withMixPrefix(text, host.env) : text;
+        },
+        // `JSON.stringify` escapes only the control characters below U+0020, so `printableLines` handles the rest.
+        json(report) {
+          const { version, ...rest } = jsonReport(report);
+          return `${printableLines(JSON.stringify({ version, ...diagnosis, toCheck: undefined, ...rest }, null, 2))}\n`;
+        },
+      }),
     },
     format,
   );

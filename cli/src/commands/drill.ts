@@ -1,47 +1,40 @@
 /** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
 
-import { drillScenarios } from '../../../core/lint/drill-scenarios';
-import type { DrillRun, ScenarioSoFar } from '../../../lab/drill/result';
+import { isFor } from '../../../core/lab/advice';
+import { drillScenarios } from '../../../core/lab/drill-scenarios';
+import { labOptions } from '../../../core/lab/options';
+import type { DrillProgress, ScenarioSoFar } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FunctionSurvey } from '../../../lab/history/traffic';
 import { askToExplore, describeFunctionsToExplore } from '../drill/consent';
-import { type DraftedDrill, draftOfFinding } from '../drill/draft';
+import { draftOfFinding } from '../drill/draft';
 import { openEarlyResults } from '../drill/early-results';
-import { historyText, readHistory, writeFileForFlag, writeTimelineToCache } from '../drill/files';
-import { firstStopReason, judgeDrill, occurrencesOf, problemsOf, withPossibleCauses } from '../drill/findings';
+import { readHistory } from '../drill/files';
+import { judgeDrill, withPossibleCauses } from '../drill/findings';
 import { runFromTests } from '../drill/from-tests/run';
-import { jsonDrillReport } from '../drill/json';
-import { sourceLinks } from '../drill/links';
-import { nextStep } from '../drill/next-command';
+import { jsonDrill } from '../drill/json';
 import {
   checkFindingFlags,
   checkFromTestsFlags,
   checkRenderFlags,
   drillFilesOf,
-  ownFlags,
   readExploreOptions,
   readExpressions,
   readOverrides,
 } from '../drill/options';
-import { type CauseCandidate, findCauseCandidates } from '../drill/possible-causes';
-import { drillProgressFormatter } from '../drill/progress';
-import { coverageGapsOf, formatSummary, verdictOf, whyInconclusive } from '../drill/summary';
-import { coverageOf, describeScenarioTotals, formatDrill } from '../drill/text';
-import { hasHeld, untestedFindingNotes } from '../drill/untested-findings';
+import { findCauseCandidates } from '../drill/possible-causes';
+import { reportDrills } from '../drill/report';
+import { untestedFindingNotes } from '../drill/untested-findings';
+import { resultView } from '../drill/view';
 import { createPathFormatter } from '../files/shown-paths';
-import { type LabCommandContext, labCommand, type ReportWording } from '../lab/command';
+import { type LabCommandContext, labCommand } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
-import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
-import { saveFiles } from '../lab/save';
-import { holdsSecret } from '../lab/secrets';
-import { hasResult } from '../lab/summary';
 import { formatHelpColumns, type ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
-import { oneLine } from '../terminal/text';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
 Or run your tests with their steps on two nodes, and report state that only one node has.
@@ -66,7 +59,7 @@ docs/lab/drill.md is the manual.
 Scenarios:
 ${formatHelpColumns(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
 
-${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
+${flagsAndExitStatusHelp(labOptions.drill, sharedLabFlags)}
 
 Examples:
   netsplit drill --from-tests
@@ -87,7 +80,7 @@ Examples:
 export const drill = labCommand({
   name: 'drill',
   help,
-  flags: { ...ownFlags, ...sharedLabFlags },
+  flags: { ...labOptions.drill, ...sharedLabFlags },
   run,
 });
 
@@ -114,13 +107,21 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   // With `--format events`, lint first: each drill is reported as it ends, and linting then would delay those still running.
   const candidates = parsed.value('format') === 'events' ? await findCauseCandidates(root, parsed.value('config'), host) : undefined;
   const shown = createPathFormatter(cwd, root);
-  const narration = drillProgressFormatter((history) => {
+  const finished = ({ history }: Extract<DrillProgress, { type: 'finished' }>) => {
     const untested = untestedFindingNotes([history], candidates ?? [], shown);
-    return withPossibleCauses(judgeDrill(draft?.placed(history) ?? history, root, lab), candidates ?? [], root, shown, lab, untested);
-  });
+    const judged = withPossibleCauses(
+      judgeDrill(draft?.placed(history) ?? history, root, lab),
+      candidates ?? [],
+      root,
+      shown,
+      lab,
+      untested,
+    );
+    return { scenario: (isFor('editor') ? resultView : jsonDrill)(judged, shown) };
+  };
   const early = openEarlyResults(parsed, host, root, labRun);
   const onResult = early && ((soFar: ScenarioSoFar) => early.show({ ...soFar, history: draft?.placed(soFar.history) ?? soFar.history }));
-  const result = await runInLab(parsed, host, root, narration, (options) => {
+  const result = await runInLab(parsed, host, labRun, { finished }, (options) => {
     const explore = choice && {
       ...choice,
       confirm: (survey: FunctionSurvey) => confirmExploration(survey, parsed, host, root, options.signal),
@@ -128,14 +129,8 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
     return lab.drill(planner, { ...asked, ...options, explore, onResult }).finally(early?.flushed);
   });
   if (parsed.has('explore-list')) return 0;
-  return reportDrills(
-    draft ? { root: result.root, histories: result.histories.map(draft.placed) } : result,
-    parsed,
-    host,
-    labRun,
-    candidates,
-    draft,
-  );
+  const ran = draft ? { root: result.root, histories: result.histories.map(draft.placed) } : result;
+  return reportDrills({ ...ran, candidates, draft }, parsed, host, labRun);
 }
 
 /**
@@ -154,70 +149,4 @@ async function confirmExploration(
   else host.note(describeFunctionsToExplore(survey));
   if (!onlyLists) await askToExplore(survey, root, host, signal);
   return !onlyLists;
-}
-
-async function reportDrills(
-  { root, histories, specs = [] }: DrillRun,
-  parsed: ParsedArguments,
-  host: Host,
-  { lab, report: reporter }: LabCommandContext,
-  known?: readonly CauseCandidate[],
-  draft?: DraftedDrill,
-): Promise<ExitStatus> {
-  const verdicts = histories.map((history) => judgeDrill(history, root, lab));
-  const isInterrupted = !parsed.has('render') && histories.some(({ stopped }) => stopped?.why === 'interrupted');
-  const keepsFiles = isInterrupted && !verdicts.some(({ result }) => result.scenarios.some(hasResult));
-  const unwritten = keepsFiles ? [] : writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
-  const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
-  const lastHeld = parsed.has('render') || draft || isInterrupted ? undefined : verdicts.filter(({ result }) => hasHeld(result)).at(-1);
-  if (isInterrupted && hasFailed && !known) host.note('Stopped. Linting the project for possible causes of the failures.');
-  const candidates = known ?? (hasFailed || lastHeld ? await findCauseCandidates(root, parsed.value('config'), host, hasFailed) : []);
-  const shownPath = createPathFormatter(host.cwd, root);
-  const untested = untestedFindingNotes(histories, candidates, shownPath);
-  const drills = verdicts.map((verdict) =>
-    withPossibleCauses(verdict, candidates, root, shownPath, lab, verdict === lastHeld ? untested : []),
-  );
-  const results = drills.map(({ result }) => result);
-  const html = () =>
-    lab.htmlOf(
-      drills.map(({ picture }) => picture()),
-      sourceLinks(host, root),
-    );
-  const undrawn = keepsFiles ? [] : writeFileForFlag(parsed, 'html', html, host.cwd);
-  const written = !keepsFiles && undrawn.length === 0 ? parsed.value('html') : undefined;
-  const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? writeTimelineToCache(html(), root, host.env) : written;
-  const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
-  const drafted = draft?.saved === undefined ? undefined : [draft.saved];
-  const long: ReportWording = {
-    ran: describeScenarioTotals(results),
-    coverage: () => [...coverageOf(results), ...pointer],
-    pretty: (all, shown, colours) => formatDrill(all, drills, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
-  };
-  const short: ReportWording = {
-    ran: (all) => verdictOf(all, results),
-    coverage: () => [...coverageGapsOf(results), ...pointer],
-    pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
-    next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: drafted ?? [] })),
-  };
-  // Events include the source of a drill that has no file yet, so that an editor can offer to save it.
-  const unsaved = parsed.value('format') === 'events' && specs.find(({ place }) => !place);
-  const problems = problemsOf(drills, parsed.has('shard'));
-  const { report: found, status } = await reporter({
-    root,
-    isSaved: parsed.has('render'),
-    occurrences: occurrencesOf(drills),
-    problems: [...problems, ...unwritten, ...undrawn],
-    whyInconclusive: (all) => whyInconclusive(all, results, problems),
-    hasStopped: firstStopReason(drills) !== undefined,
-    keepsFiles,
-    ...(parsed.has('verbose') ? long : short),
-    json: (all, shown) => ({
-      ...jsonDrillReport(all, drills, shown),
-      ...(unsaved && !holdsSecret(lab.drillFileOf(unsaved)) && { drillFile: lab.drillFileOf(unsaved) }),
-    }),
-  });
-  const saved = drafted ?? (parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : []);
-  const ending: NextStepContext = { kind: 'drill', parsed, host, root, saved };
-  printNextStep(nextStep(found, drills, ending), ending);
-  return status;
 }

@@ -1,11 +1,15 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
+import { isFor } from '../../../core/lab/advice';
+import { labOptions } from '../../../core/lab/options';
+import type { RunView } from '../../../core/picture/view';
 import { maskValues } from '../../../core/text/mask';
-import type { RaceReport } from '../../../lab/race/result';
-import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
-import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
+import type { RaceEvent, RaceReport } from '../../../lab/race/result';
+import { createPathFormatter } from '../files/shown-paths';
+import { type LabCommandContext, type LabOutcome, labCommand } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
-import { type NextStepContext, printNextStep } from '../lab/next-command';
+import { paint } from '../lab/paint';
+import type { EventFormat } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
 import { hasResult } from '../lab/summary';
@@ -19,13 +23,12 @@ import { readFixOptions } from '../race/fix/flags';
 import { type FixRun, reportFixes } from '../race/fix/report';
 import { createFindingMerger } from '../race/fold';
 import { keepFullReport } from '../race/full-report';
-import { jsonRace } from '../race/json';
+import { jsonRace, jsonResult } from '../race/json';
 import { nextStep } from '../race/next-command';
-import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
-import { raceProgressFormatter } from '../race/progress';
-import { coverageGapsOf, formatSummary, summarise, verdictOf, whyInconclusive } from '../race/summary';
-import { coverageLines, describeScenarioTotals, formatRace } from '../race/text';
+import { plannerOf, readRaceOptions } from '../race/options';
+import { summarise, whyInconclusive } from '../race/summary';
 import { unfinishedOf } from '../race/unfinished';
+import { raceView, resultView, verboseRaceView } from '../race/view';
 import { openLintWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
 import { noColours } from '../terminal/text';
@@ -43,7 +46,7 @@ This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a s
 files change only in a copy. Programs, outside writes and other machines are blocked. This machine's services, such as
 Redis, are real if MIX_ENV=test. Ctrl-C stops it and reports the results so far. docs/lab/race.md is the manual.
 
-${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
+${flagsAndExitStatusHelp(labOptions.race, sharedLabFlags)}
 
 Examples:
   netsplit race --from-tests --save
@@ -59,9 +62,14 @@ Examples:
 export const race = labCommand({
   name: 'race',
   help,
-  flags: { ...ownFlags, ...sharedLabFlags },
+  flags: { ...labOptions.race, ...sharedLabFlags },
   run,
 });
+
+const eventFormat: EventFormat<Extract<RaceEvent, { type: 'finished' }>> = {
+  isFrequent: true,
+  finished: ({ result, unchecked }, shown) => ({ scenario: (isFor('editor') ? resultView : jsonResult)(result, shown), unchecked }),
+};
 
 async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
   const { lab, project } = labRun;
@@ -69,40 +77,32 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const fixing = readFixOptions(parsed, host.cwd);
   const warnings = openLintWarnings(parsed.value('config'), host);
   const planner = plannerOf(parsed, labRun, host.cwd, () => warnings.functionsIn(project.requireRoot()));
-  const width = host.stdout.columns || 140;
   let tried: FixRun | undefined;
   const outcomeOf = async (ran: RaceReport): Promise<LabOutcome> => {
     const result = { ...ran, areCrashesOff: asked.crashes === false };
     const { unchecked } = result.checked;
     const problems = unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard'));
-    const long: ReportWording = {
-      ran: describeScenarioTotals(result),
-      coverage: (shown) => coverageLines(result, shown),
-      pretty: (found, shown, colours) => formatRace(found, result, shown, colours, width),
-    };
     // A report that goes to a file may be read on another machine, so it stays whole.
-    const keep = (found: Report, shown: PathFormatter) =>
-      parsed.values('output-file').some((value) => value.startsWith('pretty:'))
-        ? undefined
-        : keepFullReport(maskValues(long.pretty(found, shown, noColours)), host.env);
-    const ending: NextStepContext = { kind: 'race', parsed, host, root: result.root, saved: [] };
-    const short: ReportWording = {
-      ran: (found) => verdictOf(summarise(result, found, tried?.found)),
-      coverage: (shown) => coverageGapsOf(result, shown),
-      pretty: (found, shown, colours) =>
-        formatSummary(summarise(result, found, tried?.found), shown, colours, width, () => keep(found, shown)),
-      next: (found) => nextStep(summarise(result, found, tried?.found), ending),
-    };
+    const isOnScreen =
+      (parsed.value('format') ?? 'pretty') === 'pretty' && !parsed.values('output-file').some((value) => value.startsWith('pretty:'));
     return {
       root: result.root,
       occurrences: occurrencesOf(result),
       fold: await createFindingMerger(result, warnings, host.cwd),
       problems,
-      whyInconclusive: (found) => whyInconclusive(summarise(result, found, tried?.found), problems),
-      unfinished: unfinishedOf(result, ending),
+      unfinished: unfinishedOf(result, { parsed, host, root: result.root }),
       hasStopped: result.stopped !== undefined,
       keepsFiles: result.stopped === 'interrupted' && !result.results.some(hasResult),
-      ...(parsed.has('verbose') ? long : short),
+      countsFindings: parsed.has('verbose'),
+      save: (found) => (parsed.has('save') ? saveRaceFiles(tried?.found ?? found, result.root, host) : []),
+      view(report, shown, ending) {
+        const summary = summarise(result, report, tried?.found);
+        const why = { whyInconclusive: whyInconclusive(summary, problems) };
+        if (parsed.has('verbose')) return { ...verboseRaceView(summary, shown), ...why };
+        const screen = { report, colours: noColours, width: host.stdout.columns || 140 };
+        const keep = (full: RunView) => (isOnScreen ? keepFullReport(maskValues(paint(full, screen)), host.env) : undefined);
+        return { ...raceView(summary, shown, keep), ...why, next: nextStep(summary, ending) };
+      },
       json: (found, shown) => jsonRace(found, result, shown),
     };
   };
@@ -116,16 +116,10 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
       tried = { fixing, outcome, found, field: 'race', chosen };
       return chosen;
     });
-  const ran = await runInLab(parsed, host, project.requireRoot(), raceProgressFormatter(), (options) =>
-    lab.race(planner, { ...asked, ...options, toFix }),
-  );
+  const ran = await runInLab(parsed, host, labRun, eventFormat, (options) => lab.race(planner, { ...asked, ...options, toFix }));
   // A run without scenarios ends without calling `toFix`.
   if (!tried) await toFix?.(ran);
-  const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
-  const saved = parsed.has('save') ? saveRaceFiles(tried?.found ?? report, ran.root, host) : [];
-  const ending: NextStepContext = { kind: 'race', parsed, host, root: ran.root, saved };
-  printNextStep(nextStep(summarise(ran, report, tried?.found), ending), ending);
-  return status;
+  return (tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran))).status;
 }
 
 /** Writes one race file for each finding, unless the finding already comes from a race file. */

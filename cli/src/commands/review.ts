@@ -130,7 +130,7 @@ export async function reviewOf(
 }
 
 function renderReview(reviewed: Review, format: (typeof formatNames)[number], evidence: boolean): string {
-  if (format === 'json') return `${JSON.stringify(reviewed, null, 2)}\n`;
+  if (format === 'json') return `${JSON.stringify(reviewed, (key, value) => (key === 'drillFile' ? undefined : value), 2)}\n`;
   const text = format === 'mermaid' ? reviewMermaid(reviewed) : reviewMarkdown(documentOf(reviewed), evidence);
   return printableLines(text);
 }

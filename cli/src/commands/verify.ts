@@ -1,9 +1,7 @@
 /** `netsplit verify`: run the race and drill files before and after a change, and say whether it is a fix. */
 import path from 'node:path';
-import type { VerifyProgress } from '../../../lab/verify/result';
 import { knowledgeBaseOf } from '../design/knowledge-base';
 import { type LabCommandContext, labCommand } from '../lab/command';
-import type { ProgressFormatter } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { describeFlags, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -12,6 +10,7 @@ import { reportVerdict } from '../verify/report';
 
 const help = `Check a fix: run your race and drill files on the code of a commit and on the working tree, and compare the results.
 Also run the tests and, beside drill files and without --scenario, the default scenarios.
+With --from-tests, your tests also run on two nodes, and no such file is needed.
 
 Usage: netsplit verify [FLAG…] [FILE[:LINE]…] [--against REF]
 
@@ -29,6 +28,7 @@ Exit status: 0 fixed; 1 not fixed, or worse; 2 not reproduced, inconclusive, or 
 
 Examples:
   netsplit verify
+  netsplit verify --from-tests
   netsplit verify test/netsplit/shop.race.exs
   netsplit verify --write --root-cause 'The election had no quorum check.'
   netsplit verify --against origin/main --format json
@@ -41,13 +41,10 @@ export const verify = labCommand({
   run,
 });
 
-const progressFormatter: ProgressFormatter<VerifyProgress> = { isFrequent: true, json: (event) => event, status: ({ text }) => [text] };
-
 async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
-  const { lab, project } = labRun;
+  const { lab } = labRun;
   const asked = { ...readVerifyOptions(parsed, labRun, host.cwd), bundle: path.join(host.bundles, 'lab.js') };
-  const root = project.requireRoot();
   const knowledgeBase = knowledgeBaseOf(parsed, host);
-  const results = await runInLab(parsed, host, root, progressFormatter, (options) => lab.verify({ ...asked, ...options }));
+  const results = await runInLab(parsed, host, labRun, { isFrequent: true }, (options) => lab.verify({ ...asked, ...options }));
   return reportVerdict(results, parsed, host, labRun, knowledgeBase);
 }

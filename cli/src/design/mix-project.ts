@@ -48,10 +48,11 @@ function setupAt(root: string, workspace: LazyWorkspace, files: readonly CodeFil
 }
 
 export async function mixProjectAt(root: string, workspace = workspaceAround(root)): Promise<ProjectFacts> {
-  useParser(await (await import('../../../core/elixir/extract')).createExtractor());
+  const { createExtractor } = await import('../../../core/elixir/extract');
+  const { loadLayout } = await import('../../../core/elixir/layout/layout');
+  useParser({ extract: await createExtractor(), layout: await loadLayout() });
   const reader: MixProjectReader = {
     now: Date.now(),
-    setup: () => setupAt(root, workspace),
     async read(file) {
       const bytes = workspace.bytesOf(path.join(root, file));
       if ('kind' in bytes) return undefined;
@@ -65,7 +66,11 @@ export async function mixProjectAt(root: string, workspace = workspaceAround(roo
   };
   // The cache gets only the paths of the files, because their texts hold the secrets of the configuration.
   const { paths, ...facts } = await workspace.remember(['facts', root], async () => {
-    const { files, ...rest } = await projectFacts(reader);
+    const { applicationIn } = await import('../../../core/workspace/wizard');
+    const application = existsSync(path.join(root, 'mix.exs'))
+      ? await applicationIn(await workspace.open(), withForwardSlashes(root))
+      : undefined;
+    const { files, ...rest } = await projectFacts({ ...reader, application, setup: application && (await setupAt(root, workspace)) });
     return { ...rest, paths: [...files].map(([file, text]) => ({ file, hasText: text !== '' })) };
   });
   const files = new Map<string, string>();

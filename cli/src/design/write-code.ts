@@ -1,8 +1,7 @@
 /** Writes a decision's generated code. Missing files are created; edits to existing files are printed as a patch, or applied. */
 
-import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { diffLines, FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { diffLines } from 'diff';
 import { isUtf16, withMark } from '../../../core/text/encoding';
 import { countWithNoun } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn, differenceText, withProposals } from '../../../design/code/changes';
@@ -11,11 +10,13 @@ import { dependencyText } from '../../../design/code/mix-file';
 import { nextSteps } from '../../../design/code/steps';
 import type { CodeFile, GeneratedCode } from '../../../design/code/types';
 import { checklistOf, checklistText, checklistTitle } from '../../../design/show/deployment';
-import { resolveWriteTarget, writeFile } from '../../../host/atomic-write';
-import { readValidText, reasonOf } from '../../../host/disk';
+import { readValidText } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
+import { diffsWithoutSecrets, notAPatch } from '../check/patch';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
+import { writeAll } from '../files/write-all';
+import { withFileSecretsHidden } from '../format/secret-edits';
 import type { Host } from '../terminal/host';
 import { printableLines, shellQuote, withMixPrefix } from '../terminal/text';
 import { checkedCode, type LazyWorkspace } from './mix-project';
@@ -48,7 +49,14 @@ export async function writeCode(
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict} ${diffAdvice}`);
   const checked = await checkedCode(code, root, workspace);
   const proposed = await changesOnDisk({ ...code, files: code.proposals ?? [] }, root, host);
-  writeAll([...created, ...(apply ? edited : [])], root, host);
+  const written: readonly (CodeFile | Change)[] = [...created, ...(apply ? edited : [])];
+  writeAll(
+    written.map((one) => ({
+      file: path.join(root, one.path),
+      ...('before' in one ? { before: withoutMark(one.before), after: withoutMark(one.text) } : { before: undefined, after: one.text }),
+    })),
+    host.cwd,
+  );
   for (const file of created) own.add(file.path);
 
   const say = (...lines: readonly string[]) => host.stderr.write(`\n${withMixPrefix(printableLines(lines.join('\n')), host.env)}\n`);
@@ -73,7 +81,7 @@ export async function writeCode(
       ...conflicts,
       ...[...proposed.created.map((file) => ({ ...file, before: '' })), ...proposed.edited].flatMap((file) => [
         ...listed([file]),
-        ...changedLines(code.files.find(({ path }) => path === file.path)?.text ?? file.before, file.text),
+        ...changedLines(file.path, code.files.find(({ path }) => path === file.path)?.text ?? file.before, file.text),
       ]),
       `Make the edit by hand${applying === 'never' ? '' : ', or run again with `--apply --accept-conflicts`'}.`,
     );
@@ -88,9 +96,17 @@ export async function writeCode(
   const holdsAll = (folder: string) => patched.every((file) => isWithin(folder, path.join(root, file.path)));
   const base = selfAndAncestors(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
   const piped = base === host.cwd ? '`2>&1 | git apply` or `2>&1 | patch -p1`' : `\`2>&1 | git -C ${shellQuote(base)} apply\``;
-  const advice = conflict ?? `Run again with ${applying === 'never' ? '' : '`--apply`, or with '}${piped}.`;
-  host.note(`these files exist and were not changed. ${advice} Proposed changes:`);
-  const patch = patched.map((file) => patchOf(file, relativePath(base, path.join(root, file.path)))).join('');
+  const versions = patched.map(({ path: name, before, text }) => {
+    const file = path.join(root, name);
+    return { target: { file, shown: relativePath(base, file) }, before, after: text };
+  });
+  const diffs = diffsWithoutSecrets(versions);
+  const ways = [...(applying === 'never' ? [] : ['`--apply`']), ...(diffs ? [piped] : [])];
+  const advice = conflict ?? (ways.length > 0 ? `Run again with ${ways.join(', or with ')}.` : 'Change them by hand.');
+  host.note(
+    `these files exist and were not changed. ${advice} Proposed changes${diffs ? '' : ', not as a patch, which would quote a secret'}:`,
+  );
+  const patch = diffs?.join('') ?? notAPatch(versions);
   host.stderr.write(host.stderr.isTTY ? printableLines(patch.replaceAll('\r\n', '\n')) : patch);
 }
 
@@ -117,42 +133,17 @@ async function changesOnDisk(code: GeneratedCode, root: string, { cwd }: Host): 
   return changesFor({ ...code, files }, async (name) => texts.get(name));
 }
 
+const withoutMark = (text: string): string => text.replace(/^\uFEFF/, '');
+
 /** Not a patch, so that `git apply` leaves it out. */
-const changedLines = (before: string, after: string): readonly string[] =>
-  diffLines(before.replace(/^\uFEFF/, ''), after.replace(/^\uFEFF/, ''), { stripTrailingCr: true }).flatMap(({ added, removed, value }) =>
-    added || removed
-      ? value
-          .trimEnd()
-          .split('\n')
-          .map((line) => `  ${added ? '+' : '-'} ${line}`.trimEnd())
-      : [],
-  );
-
-function patchOf({ before, text }: Change, name: string): string {
-  return formatPatch(structuredPatch(`a/${name}`, `b/${name}`, before, text), FILE_HEADERS_ONLY);
-}
-
-/** Returns the folders that must be created for `folder` to exist, outermost first. */
-const missingFolders = (folder: string): readonly string[] =>
-  existsSync(folder) || folder === path.dirname(folder) ? [] : [...missingFolders(path.dirname(folder)), folder];
-
-/** Writes all files or none: after an error, restores the files already written and removes the new folders. */
-function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: Host): void {
-  const undo: (() => void)[] = [];
-  for (const file of files) {
-    const target = path.join(root, file.path);
-    const before = 'before' in file ? Buffer.from(file.before) : undefined;
-    try {
-      resolveWriteTarget(target, cwd);
-      for (const folder of missingFolders(path.dirname(target))) {
-        mkdirSync(folder);
-        undo.push(() => readdirSync(folder).length === 0 && rmdirSync(folder));
-      }
-      if (!writeFile(target, file.text, before ?? 'nothing', cwd)) throw new Error(before ? 'it has changed' : 'the path already exists');
-      undo.push(() => (before ? writeFile(target, before, 'anything', cwd) : rmSync(target)));
-    } catch (error) {
-      for (const restore of undo.reverse()) restore();
-      throw new Failure(`\`${relativePath(cwd, target)}\` cannot be written: ${reasonOf(error)}.`);
-    }
-  }
-}
+const changedLines = (path: string, before: string, after: string): readonly string[] =>
+  withFileSecretsHidden([{ path, before: withoutMark(before), after: withoutMark(after) }])
+    .flatMap((file) => diffLines(file.before, file.after, { stripTrailingCr: true }))
+    .flatMap(({ added, removed, value }) =>
+      added || removed
+        ? value
+            .trimEnd()
+            .split('\n')
+            .map((line) => `  ${added ? '+' : '-'} ${line}`.trimEnd())
+        : [],
+    );

@@ -9,6 +9,7 @@ import {
   type Observation,
   textWithRule,
   tiedCausesWarning,
+  withPlace,
 } from '../../../doctor/diagnosis';
 import type { PathFormatter } from '../files/shown-paths';
 import { describeFindings, type Summary, severities } from '../output/report';
@@ -53,15 +54,14 @@ export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary): strin
 
 /** Rewrites the diagnosis's project-relative paths for display. */
 export function withShownPaths(diagnosis: FullDiagnosis, shown: PathFormatter): FullDiagnosis {
-  const { source, causes, unknown, deployments = [] } = diagnosis;
+  const { causes, unknown, toCheck, deployments = [] } = diagnosis;
   const moved = <Item extends Pick<Observation, 'place'>>(item: Item): Item =>
     item.place ? { ...item, place: { ...item.place, path: shown(item.place.path) } } : item;
   return {
     ...diagnosis,
     causes: causes.map((cause) => ({ ...cause, evidence: cause.evidence.map(moved) })),
     deployments: deployments.map((deployment) => ({ ...deployment, rows: deployment.rows.map(moved) })),
-    // For a project, each entry of `unknown` starts with a path.
-    unknown: source === 'project' ? unknown.map((text) => text.replace(/^[^:]+/, shown)) : unknown,
+    unknown: toCheck?.map(moved).map(withPlace) ?? unknown,
   };
 }
 

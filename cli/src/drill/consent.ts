@@ -1,8 +1,10 @@
 /** Lists the functions that `--explore` will call and, on a terminal, asks for consent. Approved functions are remembered per project. */
+
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { option } from '../../../core/lab/advice';
 import { countWithNoun } from '../../../core/text/words';
 import { disk } from '../../../host/disk';
 import { userCacheFolder } from '../../../host/user-folder';
@@ -14,16 +16,16 @@ import { oneLine } from '../terminal/text';
 export function describeFunctionsToExplore({ functions, leftOut }: FunctionSurvey): string {
   return [
     functions.length > 0
-      ? `--explore calls ${countWithNoun(functions.length, 'function')} with arguments that it makes up:`
-      : '--explore finds no function to call.',
+      ? `${option('explore')} calls ${countWithNoun(functions.length, 'function')} with arguments that it makes up:`
+      : `${option('explore')} finds no function to call.`,
     ...functions.map((name) => `  ${oneLine(name)}`),
     ...(functions.length > 0
       ? [
           'A fence stops new connections, programs and writes outside the copy, but not a NIF, or a connection or file that is open.',
-          'Check this list. --explore-without removes a function.',
+          `Check this list. ${option('explore-without')} removes a function.`,
         ]
       : []),
-    ...(leftOut.length > 0 ? ['It leaves out, unless --explore-with names them:'] : []),
+    ...(leftOut.length > 0 ? [`It leaves out, unless ${option('explore-with')} names them:`] : []),
     ...leftOut.map(({ name, reason }) => `  ${oneLine(`${name}: ${reason}`)}`),
   ].join('\n');
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { draftDrillFile, drafters } from '../../../core/drafts/drill-draft';
 import { hasTodo } from '../../../core/drafts/placeholders';
 import { rules } from '../../../core/rules/index';
+import { getOrCreate } from '../../../core/text/collections';
 import { lineAt, lineStarts } from '../../../core/text/positions';
 import type { LabFile } from '../../../core/workspace/protocol';
 import type { DrillHistory } from '../../../lab/history/drill';
@@ -40,11 +41,20 @@ export async function draftOfFinding(parsed: ParsedArguments, root: string, host
     );
   if (saved) return { argument: { file: saved.file }, saved: saved.shown, placed: (history) => history };
   const unsaved = path.join('test', 'netsplit', draft.name);
-  const moved = (_: string, value: Partial<Place> | null) => (value?.path === unsaved ? place : value);
   return {
     argument: { file: path.join(root, unsaved), text: draft.text },
-    placed: (history) => JSON.parse(JSON.stringify(history), moved),
+    placed: (history) => withPlacesMoved(history, unsaved, place),
   };
+}
+
+/** Replaces each place in `file` with `to`. The looks of a history share objects, so each is copied once. */
+function withPlacesMoved<Data>(data: Data, file: string, to: Place, copies = new Map<object, unknown>()): Data {
+  if (typeof data !== 'object' || data === null) return data;
+  if ('path' in data && data.path === file) return to as Data;
+  const moved = (part: unknown) => withPlacesMoved(part, file, to, copies);
+  const copy = () =>
+    Array.isArray(data) ? data.map(moved) : Object.fromEntries(Object.entries(data).map(([key, part]) => [key, moved(part)]));
+  return getOrCreate(copies, data, copy) as Data;
 }
 
 async function draftAt(

@@ -1,4 +1,5 @@
 /** Shows the result of each scenario while `netsplit drill` goes on: as a note on stderr, or as a `result` event. */
+import { command, option } from '../../../core/lab/advice';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, EarlyResult, ScenarioSoFar } from '../../../lab/drill/result';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
@@ -76,9 +77,11 @@ export function openEarlyResults(
 }
 
 function idleNotice(isExplored: boolean, root: string): string {
-  const finding = isExplored ? 'Add a function with --explore-with.' : 'Use --explore to find calls that create some.';
-  const first = usesPhoenix(root) ? '`netsplit drill --from-tests` serves the requests of your tests from two nodes.' : finding;
-  return `So far, no name, group or state of your own is watched. ${first} Or create state with --setup, and read it with --observe.`;
+  const finding = isExplored
+    ? `Add a function with ${option('explore-with')}.`
+    : `Use ${option('explore')} to find calls that create some.`;
+  const first = usesPhoenix(root) ? `${command('drill', '--from-tests')} serves the requests of your tests from two nodes.` : finding;
+  return `So far, no name, group or state of your own is watched. ${first} Or create state with ${option('setup')}, and read it with ${option('observe')}.`;
 }
 
 /** As in `"one leader", run 2 of 5: cut (a | b c)`. */

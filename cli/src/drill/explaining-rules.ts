@@ -52,6 +52,7 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-assertion-fails': ['state-on-one-node'],
   'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes'],
   'drill-calls-fail': [...crashRules.slice(1), 'global-singleton-no-takeover'],
+  'drill-crash-on-two-nodes': [],
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
   'drill-invariant-broken': [...splitBrainRules, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],

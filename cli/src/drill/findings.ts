@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { command } from '../../../core/lab/advice';
 import type { PossibleCause } from '../../../core/picture/types';
 import { maskElixir } from '../../../core/text/mask';
 import { formatSeconds } from '../../../core/text/words';
@@ -47,8 +48,7 @@ export function usesPhoenix(root: string): boolean {
  */
 function withFromTestsHint(result: DrillResult, root: string): DrillResult {
   if (!result.scenarios.some(({ status }) => status === 'survived') || !usesPhoenix(root)) return result;
-  const pointer =
-    'This drill made no requests. `netsplit drill --from-tests` serves the requests and LiveViews of your tests from two nodes.';
+  const pointer = `This drill made no requests. ${command('drill', '--from-tests')} serves the requests and LiveViews of your tests from two nodes.`;
   return { ...result, coverage: [...result.coverage, pointer] };
 }
 
@@ -136,15 +136,15 @@ export const firstStopReason = (drills: readonly JudgedDrill[]): DrillHistory['s
  * drill ran nothing, and never with `--shard`.
  */
 export function problemsOf(drills: readonly JudgedDrill[], isShard: boolean): readonly Problem[] {
-  const inconclusive = drills.flatMap(({ history, result: { drill, scenarios } }) => {
+  const inconclusive = drills.flatMap(({ history, result: { drill, scenarios, scriptDoubts = [] } }) => {
     const reasons = new Map<string, string[]>();
     for (const { status, scenario, reason = '' } of scenarios)
       if (status === 'inconclusive' && reason !== history.stopped?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
     return [...reasons].map(([reason, names]) => {
-      // In a scripted drill, the reason starts with the `file:line` of the step.
-      const [, file, line, text] = (drill.script && /^(.+?\.exs?):(\d+): (.*)$/s.exec(reason)) ?? [];
-      if (file) return { message: `${prefix}${text}`, place: { path: file, line: Number(line) } };
+      // A script that could not go on has its reason at the step's line.
+      const own = scriptDoubts.find((doubt) => doubt.reason === reason);
+      if (own) return { message: prefix + own.message, place: own.place };
       return { message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place };
     });
   });

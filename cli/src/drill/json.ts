@@ -1,15 +1,15 @@
 /** The JSON report of `netsplit drill`: that of `check`, plus the drills. See docs/lab/json.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
-import type { DrillHistory, DrillOutline } from '../../../lab/history/drill';
+import type { DrillHistory } from '../../../lab/history/drill';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
-import { jsonPlace } from '../lab/findings';
-import { countByStatus } from '../lab/text';
+import { jsonOutline, jsonPlace } from '../lab/findings';
+import { countByStatus } from '../lab/summary';
 import type { Report } from '../output/report';
 import { drillFindingsOf, firstStopReason, type JudgedDrill } from './findings';
 import { distinctAnswers } from './script-answers';
-import { drillStatuses } from './text';
+import { drillStatuses } from './summary';
 
 export function jsonDrillReport(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter): object {
   const { findings, summary, ...rest } = jsonReport(report);
@@ -28,12 +28,8 @@ export function jsonDrillReport(report: Report, drills: readonly JudgedDrill[], 
   };
 }
 
-export function jsonOutline({ id, name, place }: DrillOutline, shown: PathFormatter): object {
-  return { id, name, ...jsonPlace(place, shown) };
-}
-
 export function jsonDrill(
-  { history, result: { drill, failures, splitRead: _, ...rest }, picture }: JudgedDrill,
+  { history, result: { drill, failures, splitRead: _, scriptDoubts: __, ...rest }, picture }: JudgedDrill,
   shown: PathFormatter,
 ): object {
   return {

@@ -1,20 +1,19 @@
-/** Defines and validates the flags of `netsplit drill`, and converts them to lab options. */
+/** Validates the flags of `netsplit drill`, and converts them to lab options. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { scenarioNames } from '../../../core/lint/drill-scenarios';
+import { scenarioNames } from '../../../core/lab/drill-scenarios';
+import { bootOptions, labOptions } from '../../../core/lab/options';
 import { limits } from '../../../core/text/limits';
-import { isOneOf } from '../../../core/text/one-of';
 import type { ExploreOptions } from '../../../lab/drill/calls/explore';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
 import type { LabCommandContext } from '../lab/command';
-import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
+import { namedFiles } from '../lab/flags';
 import {
   asChoice,
-  type Flags,
   type ParsedArguments,
   readDurationFlag,
   readIntegerFlag,
@@ -22,83 +21,18 @@ import {
   requireCompanionFlag,
 } from '../options/arguments';
 
-const fromTestsFlags: Flags = {
-  'from-tests': {
-    help: 'serve the steps of your tests from two nodes, and report state that only one has;\nFILE is then a test file, and --scenario rolling also restarts the nodes',
-  },
-  'changed-since': {
-    value: 'REF',
-    help: 'with --from-tests: only the tests that can reach what has changed\nsince the merge base with REF',
-  },
-  fix: {
-    help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that pass the drill and your tests, and report what remains',
-  },
-  diff: { help: 'with --from-tests: print the edits that --fix would apply, and change nothing' },
-};
-
-const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the stores'), ...bootFlags };
-
-const runFlags: Flags = {
-  finding: {
-    value: 'PATH:LINE',
-    help: 'draft a drill for this finding of `netsplit check`, and run it; with --from-tests and --fix\nor --diff: only the findings with their write, read, store or test at this line',
-  },
-  ...fromTestsFlags,
-  scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
-  nodes: {
-    value: 'N',
-    help: 'nodes in the cluster, 2 to 9\n(default: the sum of --split, else the number of node names given or configured, else 3)',
-  },
-  split: { value: 'SIZES', help: 'the sides of a cut, such as 3,2; the holder of the names is on the smallest' },
-  repeat: { value: 'N', help: 'run the scenarios this often, for failures that depend on timing (default: 1)' },
-  explore: {
-    help: 'find a workload: call the public functions that use your processes, with made-up\narguments; it lists them first, and asks on a terminal',
-  },
-  'explore-list': { help: 'list what --explore would call and leave out, and call nothing' },
-  'explore-with': { value: 'FUNCTION', repeatable: true, help: 'also call this one, whatever it can reach: Shop.add/2, Shop.add or Shop' },
-  'explore-without': { value: 'FUNCTION', repeatable: true, help: 'do not call this function, or those of this module' },
-  seed: { value: 'N', help: 'chooses and orders the explored functions (default: 1)' },
-  from: { value: 'REF', help: 'deploy the working tree over the version at this git ref, node by node, and roll back' },
-  setup: { value: 'EXPR', help: 'creates state, once on the first node; the other expressions see its variables' },
-  observe: { value: 'EXPR', help: 'reads the state on each node: it must survive each fault, and agree' },
-  write: {
-    value: 'EXPR',
-    help: 'stores the counter `i`, on every node throughout; --observe returns the stored\ncounters, and no acknowledged one may be lost or duplicated',
-  },
-  put: { value: 'EXPR', help: 'stores the integer `i` under `key`, on every node throughout' },
-  get: { value: 'EXPR', help: 'returns the integer under `key`, nil, or either in {:ok, _}' },
-  consistency: { value: 'LEVEL', help: 'what --put and --get must keep: linearizable or eventual (default: eventual)' },
-  'at-most-one': {
-    value: 'EXPR',
-    repeatable: true,
-    help: 'must be true on at most one node, also during a cut, and be taken over\nafter a fault; may be repeated',
-  },
-  always: { value: 'EXPR', repeatable: true, help: 'must be true on every node throughout; may be repeated' },
-  eventually: { value: 'EXPR', repeatable: true, help: 'must become true on every node after each fault; may be repeated' },
-  'console-name': { value: 'NAME', help: "the node name in the scenario console (default: rem-3f9c-NODE, as a release's remote shell)" },
-  settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
-  serial: { help: 'run one cluster at a time, for clusters that share a store outside their nodes' },
-  'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
-  save: { help: 'write the drill of these flags, or of --finding, to test/netsplit as a drill file' },
-  history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
-  ...limitFlags,
-};
-
-export const ownFlags: Flags = {
-  ...runFlags,
-  html: { value: 'PATH', help: 'write the picture, a lane per node, as one self-contained HTML file' },
-  verbose: { help: 'say in full what was and was not watched' },
-  render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
-};
+const fromTestsFlags = ['from-tests', 'changed-since', 'fix', 'diff', 'reveal-secrets'];
+const flagsBesides = (allowed: readonly string[]): readonly string[] =>
+  Object.keys(labOptions.drill).filter((flag) => !allowed.includes(flag));
 
 export function checkRenderFlags(parsed: ParsedArguments): void {
-  const flag = Object.keys(runFlags).find((name) => parsed.has(name));
+  const flag = flagsBesides(['html', 'verbose', 'render']).find((name) => parsed.has(name));
   const stray = flag === undefined ? parsed.positionals[0] : `--${flag}`;
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
 }
 
 export function checkFromTestsFlags(parsed: ParsedArguments): void {
-  for (const flag of Object.keys(fromTestsFlags)) requireCompanionFlag(parsed, flag, ['from-tests']);
+  for (const flag of fromTestsFlags) requireCompanionFlag(parsed, flag, ['from-tests']);
 }
 
 /** A draft is a whole drill, so no flag may describe another. */
@@ -109,13 +43,8 @@ export function checkFindingFlags(parsed: ParsedArguments): void {
 }
 
 export function readFromTestsOptions(parsed: ParsedArguments): { readonly rolling: boolean } {
-  rejectConflictingFlags(
-    parsed,
-    'from-tests',
-    Object.keys(ownFlags).filter(
-      (flag) => !(flag in fromTestsFlags || flag in limitFlags || isOneOf(flag, 'finding', 'scenario', 'verbose')),
-    ),
-  );
+  const allowed = [...fromTestsFlags, ...Object.keys(bootOptions), 'shard', 'time-budget', 'finding', 'scenario', 'verbose'];
+  rejectConflictingFlags(parsed, 'from-tests', flagsBesides(allowed));
   const other = parsed.values('scenario').find((name) => name !== 'rolling');
   if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);
   const file = parsed.positionals.find((name) => /\.drill\.exs(?::\d+)?$/.test(name));
@@ -225,14 +154,14 @@ export function readExpressions(parsed: ParsedArguments): DrillSpec {
 /** Returns the drill files to run. An empty list means running the single drill that the flags describe. */
 export function drillFilesOf(
   parsed: ParsedArguments,
-  { lab, project, noteMisnamed }: LabCommandContext,
+  { lab, mix, project, noteMisnamed }: LabCommandContext,
   cwd: string,
 ): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
   const own = [...expressionFlags, 'save', 'no-files', 'explore-list'].find((flag) => parsed.has(flag));
-  if (first === undefined)
-    return own || parsed.has('explore') ? [] : lab.findDrillFiles(project.requireRoot(), noteMisnamed).map((file) => ({ file }));
+  const filesOf = (root: string) => lab.findDrillFiles(root, mix.childrenOf(root), noteMisnamed);
+  if (first === undefined) return own || parsed.has('explore') ? [] : filesOf(project.requireRoot()).map((file) => ({ file }));
   const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word) && !existsSync(path.resolve(cwd, word)));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
   if (own)

@@ -1,65 +1,21 @@
-/** The short summary of `netsplit drill`. The long one is in `text.ts`. */
-import { capitalize, countWithNoun, truncateLine } from '../../../core/text/words';
-import type { DrillResult, ScenarioOutcome } from '../../../lab/drill/result';
+/** The verdict of `netsplit drill`, and the phrases of its rows. */
+import { countWithNoun, truncateLine } from '../../../core/text/words';
+import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { DrillHistory, ScenarioName } from '../../../lab/history/drill';
-import type { PathFormatter } from '../files/shown-paths';
 import type { Problem } from '../lab/command';
-import { abbreviateList, abbreviateReasons, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
-import { countByStatus, describeStatusCounts } from '../lab/text';
+import { abbreviateList, abbreviateReasons, countByStatus, describeHiddenFindings, describeStatusCounts } from '../lab/summary';
 import type { Report } from '../output/report';
-import { type Colours, oneLine } from '../terminal/text';
-import { drillFindingsOf, type JudgedDrill } from './findings';
-import { answerLines } from './script-answers';
-import { describeFailedRunCount, findingBlocks } from './text';
+import { drillFindingsOf } from './findings';
 
-/** Formats the findings, a row per scenario and the verdict. `timeline` is the path of the HTML timeline, if one was written. */
-export function formatSummary(
-  report: Report,
-  drills: readonly JudgedDrill[],
-  shown: PathFormatter,
-  colours: Colours,
-  timeline?: string,
-): string {
-  const results = drills.map(({ result }) => result);
-  return joinParagraphs([
-    ...findingBlocks(report, results, shown, colours),
-    ...drills.map((drill) => drillSummaryLines(drill, report, drills.length > 1, colours)),
-    [`${colours.bold(oneLine(report.conclusion ?? ''))}${timeline ? ` Timeline: ${oneLine(timeline)}` : ''}`],
-  ]);
-}
+export const drillStatuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
+
+export const describeFailedRunCount = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${countWithNoun(of, 'run')}`;
 
 /** The failures of a drill that no baseline, comment or configuration hides. */
-const reportedFailures = (report: Report, result: DrillResult) =>
+export const reportedFailures = (report: Report, result: DrillResult) =>
   drillFindingsOf(report).flatMap(({ finding }) =>
     finding.occurrences.flatMap(({ failure, source }) => (source === result ? failure : [])),
   );
-
-function drillSummaryLines(judged: JudgedDrill, report: Report, hasOthers: boolean, colours: Colours): readonly string[] {
-  const { history, result } = judged;
-  const { drill, scenarios, gaps = [] } = result;
-  const checked = result.status === 'passed' ? describeChecks(result) : '';
-  const timeOf = ({ status, durationMs }: ScenarioOutcome) =>
-    status === 'not-run' ? '' : `${Math.max(1, Math.round(durationMs / 1000))} s`;
-  const timeWidth = Math.max(...scenarios.map((outcome) => timeOf(outcome).length));
-  const rows = scenarios.map((outcome): SummaryRow => {
-    const { scenario, status, reason, runs, notes } = outcome;
-    const failures = reportedFailures(report, result).filter((failure) => failure.scenario === scenario);
-    const worst = failures.find(({ severity }) => severity === 'error') ?? failures[0];
-    const what = worst?.headline ?? worst?.message ?? reason?.split('\n')[0] ?? (scenarios.length === 1 ? checked : '');
-    return {
-      status: status === 'failed' && !worst ? 'known' : status,
-      name: scenario + formatCutSides(history.clusters, scenario),
-      remark: `${timeOf(outcome).padStart(timeWidth)}  ${what}${worst && runs.of > 1 ? ` (${describeFailedRunCount(worst.runs)})` : ''}`,
-      notes: status === 'failed' ? [] : notes,
-    };
-  });
-  return [
-    ...(drill.place || hasOthers ? [colours.bold(oneLine(drill.name))] : []),
-    ...rowLines(rows, colours),
-    ...answerLines(judged, colours),
-    ...[...(checked && scenarios.length > 1 ? [`${capitalize(checked)}.`] : []), ...gaps].map(oneLine),
-  ];
-}
 
 /** Formats the sides of the partition as ` (a | b c)`. Returns '' for scenarios other than `cut` and `kill-in-cut`. */
 export function formatCutSides(clusters: DrillHistory['clusters'], scenario: ScenarioName): string {
@@ -77,7 +33,7 @@ export function formatCutSides(clusters: DrillHistory['clusters'], scenario: Sce
 }
 
 /** Describes what a passing drill checked. Writes are counted over all its scenarios. */
-function describeChecks({ drill: { expressions, invariants }, watched: { own, writes } }: DrillResult): string {
+export function describeChecks({ drill: { expressions, invariants }, watched: { own, writes } }: DrillResult): string {
   const read = writes ? writes.acknowledged - writes.unchecked : 0;
   const data = read > 0 ? [expressions.write?.text, expressions.observe?.text] : [];
   const written = (own?.expressions ?? [])
@@ -93,9 +49,13 @@ function describeChecks({ drill: { expressions, invariants }, watched: { own, wr
     .join('; ');
 }
 
-export const coverageGapsOf = (results: readonly DrillResult[]): readonly string[] => [
-  ...new Set(results.flatMap(({ caveat, gaps = [] }) => [...(caveat ? [caveat] : []), ...gaps])),
-];
+/** Returns totals such as `2 drills, 9 scenarios: 1 failed, 8 passed.` */
+export function describeScenarioTotals(results: readonly DrillResult[]): string {
+  const scenarios = results.flatMap((result) => result.scenarios);
+  if (scenarios.length === 0) return 'No scenario ran.';
+  const drills = results.length > 1 ? `${countWithNoun(results.length, 'drill')}, ` : '';
+  return `${drills}${countWithNoun(scenarios.length, 'scenario')}: ${describeStatusCounts(countByStatus(drillStatuses, scenarios))}.`;
+}
 
 /** `problems` are those that give the exit status 2. A run that only survived has none, yet could not tell either. */
 export function whyInconclusive(report: Report, results: readonly DrillResult[], problems: readonly Problem[]): string | undefined {
@@ -114,7 +74,7 @@ export function whyInconclusive(report: Report, results: readonly DrillResult[],
 
 export function verdictOf(report: Report, results: readonly DrillResult[]): string {
   const failed = results.filter((result) => reportedFailures(report, result).length > 0).length;
-  const { failed: known = 0, passed = 0, ...open } = countByStatus(['failed', 'passed', 'survived', 'inconclusive', 'not-run'], results);
+  const { failed: known = 0, passed = 0, ...open } = countByStatus(drillStatuses, results);
   const share = (amount: number) =>
     results.length === 1 ? 'The drill' : `${amount === results.length ? 'All' : `${amount} of`} ${results.length} drills`;
   const rest = `${describeHiddenFindings(report)}${describeStatusCounts(open) && `; ${describeStatusCounts(open)}`}.`;

@@ -1,50 +1,14 @@
 /** Recognises what the output flags write, in this release and in earlier ones, so that they replace nothing else. */
+import { createHash } from 'node:crypto';
+import { isMarkdownReport, isPrettyReport, severity, startsWithFinding } from './unsigned-report';
 
-const count = String.raw`[\d,]+`;
-const severity = '(?:error|warning|info|hint)';
+/** The checksum shows that nothing was added or changed. It ignores white space, which git or an editor may change. */
+const signatureOf = (report: string): string =>
+  `Written by Netsplit (${createHash('sha256').update(report.replace(/\s/g, '').toWellFormed()).digest('hex').slice(0, 8)}).`;
 
-const findingCounts = `(?:No findings|${count} ${severity}s?(?:, ${count} ${severity}s?)*)`;
+export const withoutSignature = (text: string): string => text.replace(/\nWritten by Netsplit \([\da-f]{8}\)\.\n?$/, '');
 
-/** The last line of `check`. */
-const checkSummary = new RegExp(String.raw`^${findingCounts}(?: in ${count} files?)?(?: \(.*\))?\.(?: |$)`);
-
-/** How the conclusions of the other commands start. */
-const conclusions = [
-  String.raw`${findingCounts}(?: left)?(?: \(.*\))?\.(?: |$)`,
-  // doctor
-  'No (?:contradiction found in the files|known cause in this log|cause found(?: in the running cluster)?)[.,]|Nothing was checked[. ]',
-  'The (?:files do not show whether the nodes connect|nodes find each other through .+, but no deployment file sets)',
-  // race and drill
-  `(?:The|All ${count}|${count} of ${count}) (?:(?:saved )?race|drill)s? (?:failed|passed|reproduced)`,
-  `No (?:new|other) failure|No (?:race|scenario) (?:ran|has a result)|${count} (?:scenario|drill)s?[,:] ${count} `,
-  `(?:Raced|Ran) ${count} of ${count} .*before the time budget|(?:${count} of )?${count} stores? (?:failed|passed) on two nodes`,
-  "Inconclusive: |The nodes survived, but |The application's code went unchecked",
-  // verify
-  String.raw`Fixed: .* (?:no longer fails|now passes) \(ran |Not reproduced: no race or|Worse: something that worked|Not fixed: it still fails`,
-];
-const conclusion = new RegExp(`^(?:${conclusions.join('|')})`);
-
-const findingHead = new RegExp(String.raw`^${severity}\[[\w-]+\][: ]`);
-
-/** Ends a report in prose that would not be recognised otherwise. */
-const signature = 'Written by Netsplit.';
-
-/** The `pretty` format. A note that quotes a report starts or ends in another way. */
-function isProseReport(text: string): boolean {
-  const lines = text.split('\n');
-  const [first = '', last = ''] = [lines[0], lines.at(-1)];
-  if (last === signature || (checkSummary.test(last) && (lines.length === 1 || findingHead.test(first)))) return true;
-  const ending = text.split('\n\n').slice(-2).join('\n').split('\n');
-  return !/^[#*<{[-]/.test(first) && [first, ...ending].some((line) => conclusion.test(line));
-}
-
-function isMarkdownReport(text: string): boolean {
-  const [heading, first = ''] = text.split('\n\n', 2);
-  return (
-    heading === '## Netsplit' &&
-    (/^(?:\| Severity +\| Place |- `.+`: )/.test(first) || [checkSummary, conclusion].some((each) => each.test(first.replaceAll('\\', ''))))
-  );
-}
+const isSigned = (text: string): boolean => text.endsWith(`\n${signatureOf(withoutSignature(text))}`);
 
 /** `concise`, `github` and `jsonl`. */
 const findingLine = new RegExp(
@@ -64,13 +28,18 @@ export function isReport(text: string): boolean {
   return (
     documentPatterns.some((pattern) => pattern.test(text)) ||
     text.split('\n').every((line) => findingLine.test(line)) ||
+    isSigned(text) ||
     isMarkdownReport(text) ||
-    isProseReport(text)
+    isPrettyReport(text)
   );
 }
 
-/** Returns a report in prose in a form that the next run will replace. */
-export const recognisable = (report: string): string => (isReport(report.trim()) ? report : `${report}\n${signature}\n`);
+/** Returns a report in prose in a form that the next run will replace. Several lines without a finding are always signed. */
+export function recognisable(report: string): string {
+  const text = report.trim();
+  const hasOwnForm = isMarkdownReport(text) || ((startsWithFinding(text) || !text.includes('\n')) && isReport(text));
+  return hasOwnForm ? report : `${report}\n${signatureOf(report)}\n`;
+}
 
 export const isHistory = (text: string): boolean => /^\{\s*"format":\s*"netsplit-drill-history"/.test(text);
 

@@ -1,11 +1,12 @@
 /** Renders source lines with carets under a range, for terminals. */
-import { onceFor } from '../../../core/elixir/facts';
 import { lineAt, type Range } from '../../../core/text/positions';
 import { withSecretsHidden } from '../../../core/text/source-secrets';
 import type { Document } from '../output/report';
 import { type Colours, printable } from '../terminal/text';
 
 export interface FrameOptions {
+  /** The document's file, whose kind decides how a secret can be written. */
+  readonly path: string;
   /** Width of the line numbers. */
   readonly gutter: number;
   /** Lines shown before and after those of the range. */
@@ -21,11 +22,12 @@ const maxLines = 4;
 const maxWidth = 140;
 const tab = '    ';
 
-const shownTextOf = onceFor(({ text }: Document) => withSecretsHidden(text));
+const shownTexts = new WeakMap<Document, string>();
 
 /** Renders the source lines of `range`, with carets under the range. Secrets are hidden. */
-export function codeFrame(document: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
-  const [text, starts] = [shownTextOf(document), document.starts];
+export function codeFrame(document: Document, range: Range, { path, gutter, context, colours, mark }: FrameOptions): readonly string[] {
+  const [text, starts] = [shownTexts.get(document) ?? withSecretsHidden(document.text, path), document.starts];
+  shownTexts.set(document, text);
   const first = lineAt(starts, range.start);
   const last = Math.max(first, lineAt(starts, Math.max(range.start, range.end - 1)));
   const lastShown = Math.min(last, first + maxLines - 1);

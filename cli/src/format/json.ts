@@ -2,11 +2,12 @@
 
 import { findingOfMergedPlace } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { PreparedSuggestion } from '../../../core/lint/suggestion';
+import type { PreparedEdit, PreparedSuggestion } from '../../../core/lint/suggestion';
 import type { Range } from '../../../core/text/positions';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
 import { findingsOf, type Report, regionOf, suggestionsOf, suggestionsWithConflictsOf } from '../output/report';
+import { editsAroundSecrets } from './secret-edits';
 
 export function formatJson(report: Report): string {
   return `${JSON.stringify(jsonReport(report), null, 2)}\n`;
@@ -61,29 +62,27 @@ function jsonEdits(report: Report, path: string, finding: LintFinding | undefine
   if (!finding) return {};
   const { fix, noEditReason: why } = finding;
   const placeOf = (file: string | undefined, range: Range) => ({ path: file ?? path, range: regionOf(report, file ?? path, range) });
+  const editsField = (exact: readonly PreparedEdit[]) => {
+    const safe = editsAroundSecrets(exact, path, report.documents);
+    const edits = (safe ?? []).map(({ path: file, range, newText, tabStops, createsFile }) => ({
+      ...placeOf(file, range),
+      newText,
+      ...(tabStops && { tabStops }),
+      ...(createsFile && { createsFile }),
+    }));
+    return { edits, ...(!safe && { editsWithheld: true }) };
+  };
   const jsonSuggestion = ({ title, class: editClass, caveat, edits, conflicts }: PreparedSuggestion) => ({
     title,
     class: editClass,
     ...(caveat && { caveat }),
     ...(conflicts && { conflicts: conflicts.map((one) => ({ message: one.message, ...placeOf(one.path, one.range) })) }),
-    edits: edits.map(({ path: file, range, newText, tabStops, createsFile }) => ({
-      ...placeOf(file, range),
-      newText,
-      ...(tabStops && { tabStops }),
-      ...(createsFile && { createsFile }),
-    })),
+    ...editsField(edits),
   });
   const suggestions = suggestionsOf(finding).map(jsonSuggestion);
   const suggestionsWithConflicts = suggestionsWithConflictsOf(finding).map(jsonSuggestion);
   return {
-    ...(fix && {
-      fix: {
-        title: fix.title,
-        class: 'fix',
-        safety: safetyOf(finding),
-        edits: fix.edits.map((edit) => ({ path, range: regionOf(report, path, edit.range), newText: edit.newText })),
-      },
-    }),
+    ...(fix && { fix: { title: fix.title, class: 'fix', safety: safetyOf(finding), ...editsField(fix.edits) } }),
     ...(suggestions.length > 0 && { suggestions }),
     ...(suggestionsWithConflicts.length > 0 && { suggestionsWithConflicts }),
     ...(why && { whyNoEdit: { message: why.message, ...(why.range && placeOf(why.path, why.range)) } }),

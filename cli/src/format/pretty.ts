@@ -69,13 +69,15 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   const lines = [
     `${colour(colours.bold(`${severity}[${rule.id}]`))}${colours.bold(`: ${oneLine(message)}`)}`,
     arrow + place(path, range),
-    ...codeFrame(document(path), range, { gutter, context: 1, colours, mark: colour }),
+    ...codeFrame(document(path), range, { path, gutter, context: 1, colours, mark: colour }),
   ];
   const labelled = (label: string, text: string): string => `${indent} ${colours.dim('=')} ${colours.bold(label)}: ${oneLine(text)}`;
   const see = (at: RelatedPlace): readonly string[] => [
     labelled('see', at.message),
     arrow + place(at.path ?? path, at.range),
-    ...codeFrame(document(at.path ?? path), at.range, { gutter, context: 0, colours, mark: colours.blue }),
+    ...(at.isIgnored
+      ? []
+      : codeFrame(document(at.path ?? path), at.range, { path: at.path ?? path, gutter, context: 0, colours, mark: colours.blue })),
   ];
   const fixOf = (one: LintFinding): readonly string[] => {
     if (!one.fix) return [];

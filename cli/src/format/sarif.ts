@@ -23,6 +23,7 @@ import {
 } from '../output/report';
 import { createFingerprints } from './fingerprint';
 import { createLineHashes } from './line-hash';
+import { editsAroundSecrets } from './secret-edits';
 
 const schema = 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json';
 
@@ -145,7 +146,10 @@ function relatedLocations(report: Report, file: string, { related = [] }: LintFi
 }
 
 function fixesOf(report: Report, file: string, finding: LintFinding): object {
-  const fixes = mergedFindingsOf(finding).flatMap(({ fix }) => (fix ? [fixOf(report, file, fix)] : []));
+  const fixes = mergedFindingsOf(finding).flatMap(({ fix }) => {
+    const edits = fix && editsAroundSecrets(fix.edits, file, report.documents);
+    return edits ? [fixOf(report, file, { ...fix, edits })] : [];
+  });
   return fixes.length > 0 ? { fixes } : {};
 }
 

@@ -1,5 +1,10 @@
+import { frontEnds, isFor } from '../../../core/lab/advice';
+import type { LabTool } from '../../../core/lab/options';
+import { frontEndName } from '../../../core/lab/variables';
 import { labRules } from '../../../core/lint/lab-rules';
+import type { RunView } from '../../../core/picture/view';
 import { capitalize } from '../../../core/text/words';
+import type { BlockedAccess } from '../../../lab/history/fence';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
 import { type Command, type CommandDefinition, defineCommand } from '../commands/command';
@@ -7,16 +12,21 @@ import { Failure } from '../failure';
 import { createPathFormatter, type PathFormatter, relativePath } from '../files/shown-paths';
 import { formatOf, type ParsedArguments } from '../options/arguments';
 import { outputNameByFlag } from '../options/output-paths';
-import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
-import { describeFindings, describeNote, type Findings, type ProblemNote, type Report } from '../output/report';
+import { type Description, openConfiguredWorkspace, openReporter } from '../output/publish-findings';
+import { describeFindings, describeNote, type Findings, findingsOf, type ProblemNote, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import { type Colours, oneLine } from '../terminal/text';
+import { oneLine } from '../terminal/text';
 import { findingsFrom, type RunOccurrences } from './findings';
 import { type LabFormat, labFormats } from './flags';
+import { ignoreFilterAdviceIn } from './ignore-filter';
 import { withLab } from './load';
+import { type MixFiles, openMixFiles } from './mix-files';
+import type { NextStepContext } from './next-command';
+import { paint } from './paint';
 import { writeEvent } from './progress';
 import { type LabProject, projectAndFiles } from './project';
 import { maskJson, withMaskedNotes } from './secrets';
+import { abbreviateList } from './summary';
 
 /** A reason that a run cannot count as a pass, even without findings. */
 export interface Problem {
@@ -37,30 +47,23 @@ export interface LabOutcome extends RunOccurrences {
   readonly done?: string;
   /** Whether the command prints something else, such as a diff, instead of the report. Output files are still written. */
   readonly isReplaced?: boolean;
-  /** Whether `pretty` and `coverage` already include the problems, so that they are not repeated on stderr. */
+  /** Whether the view already includes the problems, so that they are not repeated on stderr. */
   readonly statesProblems?: boolean;
-  /**
-   * The report's closing sentence. A string describes what ran, and is printed after the number of findings. A function returns a verdict,
-   * which replaces that number.
-   */
-  readonly ran: string | ((report: Report) => string);
-  /** Returns why the run could not tell, which then opens the conclusion. Undefined if it passed, or reports a failure. */
-  whyInconclusive?(report: Report): string | undefined;
-  /** Returns notes on what the run did and did not cover. They go to stderr if the format has no room for them. */
-  coverage(shown: PathFormatter, report: Report): readonly string[];
-  pretty(report: Report, shown: PathFormatter, colours: Colours): string;
-  /** Returns the next-step advice for a report that is written to a file. */
-  next?(report: Report): string;
+  /** Whether the view's verdict only counts what ran, so that the number of findings goes before it. */
+  readonly countsFindings?: boolean;
+  /** Writes the files of `--save`, and returns the display paths of the new ones. */
+  save?(report: Report): readonly string[];
+  view(report: Report, shown: PathFormatter, ending: NextStepContext): RunView;
   json(report: Report, shown: PathFormatter): object;
 }
-
-/** The part of an outcome that `--verbose` changes. */
-export type ReportWording = Pick<LabOutcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
 
 /** The context that `race`, `drill` and `verify` receive along with their flags. */
 export interface LabCommandContext {
   readonly lab: typeof Lab;
+  readonly mix: MixFiles;
   readonly project: LabProject;
+  /** What the fence has blocked so far. */
+  readonly blocked: BlockedAccess[];
   /** Warns that a file is not run, because its name ends in neither `.race.exs` nor `.drill.exs`. */
   noteMisnamed(file: string): void;
   /** Builds the report without printing it. Writes no file, except the baseline with `--write-baseline`. */
@@ -70,7 +73,7 @@ export interface LabCommandContext {
 }
 
 interface LabCommand extends Omit<CommandDefinition, 'run'> {
-  readonly name: 'race' | 'drill' | 'verify';
+  readonly name: LabTool;
   run(parsed: ParsedArguments, host: Host, run: LabCommandContext): Promise<ExitStatus>;
 }
 
@@ -80,13 +83,19 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
     async run(parsed, unmasked) {
       const host = withMaskedNotes(unmasked);
       const format = formatOf(parsed, labFormats, 'pretty');
+      const frontEnd = frontEnds.find((each) => each === host.env[frontEndName]) ?? 'terminal';
+      const values = [...parsed.positionals, ...Object.keys(definition.flags).flatMap(parsed.values)];
+      const typed = frontEnd === 'editor' ? parsed.args : values;
+      const audience = { frontEnd, command: name, isFromTests: parsed.has('from-tests'), typed };
       try {
-        return await withLab(host, async (lab) => {
-          const { project, files } = projectAndFiles(parsed, host.cwd, lab);
-          const reporter = await openLabReporter(name, parsed, format, project, host);
+        return await withLab(host, audience, async (lab) => {
+          const mix = await openMixFiles();
+          const { project, files } = projectAndFiles(parsed, host.cwd, lab, mix);
+          const blocked: BlockedAccess[] = [];
+          const reporter = await openLabReporter(name, parsed, files, format, project, host, blocked);
           const noteMisnamed = (file: string) =>
             host.note(`${relativePath(host.cwd, file)} is not run: its name ends in neither .race.exs nor .drill.exs.`);
-          return run({ ...parsed, positionals: files }, host, { lab, project, noteMisnamed, ...reporter });
+          return run({ ...parsed, positionals: files }, host, { lab, mix, project, blocked, noteMisnamed, ...reporter });
         });
       } catch (error) {
         if (format === 'events' && error instanceof Failure) writeEvent(host, { type: 'error', message: error.message });
@@ -96,24 +105,28 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
   });
 }
 
-function conclusionOf({ ran, done, problems, whyInconclusive, unfinished }: LabOutcome, report: Report): string {
-  const why = whyInconclusive?.(report);
+function conclusionOf({ countsFindings, done, problems, unfinished }: LabOutcome, view: RunView, report: Report): string {
+  const { verdict, whyInconclusive: why } = view;
   // Without a problem, the exit status is 0, which "Inconclusive" would contradict.
   const opening = why && (problems.length > 0 ? `Inconclusive: ${why}.` : `${capitalize(why)}.`);
-  const sentences = (...rest: readonly (string | undefined)[]) => [opening, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
-  if (typeof ran !== 'string') return sentences(ran(report));
-  const found = describeFindings(report.summary);
-  if (done) return sentences(found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&'), ran);
+  const sentences = (...rest: readonly string[]) => [opening, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
+  if (!countsFindings) return sentences(verdict);
+  if (done) return sentences(describeFindings(report.summary, ' left', 'None'), 'Before the edits:', verdict);
   // Omit "No findings." from an inconclusive or unfinished run, because it would read like a pass.
-  return (why !== undefined || problems.length > 0 || unfinished) && found === 'No findings.' ? sentences(ran) : sentences(found, ran);
+  const isEmpty = findingsOf(report).length + report.summary.suppressed + report.summary.inBaseline === 0;
+  return isEmpty && (why !== undefined || problems.length > 0 || unfinished)
+    ? sentences(verdict)
+    : sentences(describeFindings(report.summary), verdict);
 }
 
 async function openLabReporter(
   name: LabCommand['name'],
   parsed: ParsedArguments,
+  files: readonly string[],
   format: LabFormat,
   project: LabProject,
   host: Host,
+  blocked: readonly BlockedAccess[],
 ): Promise<Pick<LabCommandContext, 'preview' | 'report'>> {
   const { cwd } = host;
   // The name only selects the entries that `--write-baseline` replaces, and `verify` lacks that flag.
@@ -140,30 +153,50 @@ async function openLabReporter(
     const json = (report: Report) => ({
       ...outcome.json(report, shown),
       ...(outcome.unfinished && { unfinished: outcome.unfinished }),
-      ...(outcome.whyInconclusive && { inconclusive: report.isInconclusive, conclusion: report.conclusion }),
+      ...(name !== 'verify' && { inconclusive: report.isInconclusive, conclusion: report.conclusion }),
     });
-    const written = write(
-      {
-        ...(await withBaselines(outcome)),
-        problems,
-        statesProblems: outcome.statesProblems,
-        hasStopped: outcome.hasStopped,
-        keepsFiles: outcome.keepsFiles,
-        howToGoOn: outcome.unfinished?.next,
-        fold: outcome.fold,
-        conclusion: (_, counted) => conclusionOf(outcome, counted),
-        isInconclusive: (counted) => outcome.whyInconclusive?.(counted) !== undefined,
-        remarks: (report) => outcome.coverage(shown, report),
-        pretty: (report, colours) => outcome.pretty(report, shown, colours),
-        next: outcome.next,
+    const printed = format === 'events' || outcome.isReplaced ? undefined : format;
+    let view: RunView | undefined;
+    let saved: readonly string[] = [];
+    let unsaved: unknown;
+    const describe = (counted: Report): Description => {
+      try {
+        saved = outcome.save?.(counted) ?? [];
+      } catch (error) {
+        // A file that cannot be saved must not cost the run its report.
+        unsaved = error;
+      }
+      const ending = {
+        kind: name,
+        parsed: { ...parsed, positionals: files },
+        host,
+        root: outcome.root,
+        saved,
+        isBlocked: blocked.length > 0,
+      };
+      const own = outcome.view(counted, shown, ending);
+      const next = own.next && saved.length > 0 && isFor('terminal') ? `Saved ${abbreviateList(saved, 3)}. ${own.next}` : own.next;
+      const whole = { ...own, verdict: conclusionOf(outcome, own, counted), next };
+      view = whole;
+      return {
+        conclusion: whole.verdict,
+        isInconclusive: own.whyInconclusive !== undefined,
+        remarks: own.coverage,
+        pretty: (report, colours) => paint(whole, { report, colours, width: host.stdout.columns || 140 }),
         json: (report) => `${JSON.stringify(maskJson(json(report)), null, 2)}\n`,
-      },
-      format === 'events' || outcome.isReplaced ? undefined : format,
-    );
-    if (outcome.keepsFiles && Object.keys(outputNameByFlag).some(parsed.has))
+      };
+    };
+    const { statesProblems, hasStopped, keepsFiles, fold, unfinished } = outcome;
+    const given = { problems, statesProblems, hasStopped, keepsFiles, fold, howToGoOn: unfinished?.next, describe };
+    const written = write({ ...(await withBaselines(outcome)), ...given }, printed);
+    if (keepsFiles && Object.keys(outputNameByFlag).some(parsed.has))
       host.note('the run was interrupted before it had a result, so no output file was written.');
     const said = problems.length > 0 && { problems: problems.map(({ message }) => message) };
-    if (format === 'events') writeEvent(host, { type: 'report', ...json(written.report), ...said });
+    if (format === 'events') writeEvent(host, { type: 'report', ...json(written.report), ...said, ...(!isFor('terminal') && { view }) });
+    if (unsaved) throw unsaved;
+    if (printed !== 'pretty' || !view?.next) for (const file of saved) host.note(`saved ${file}.`);
+    const advice = saved.length > 0 && name !== 'verify' && (await ignoreFilterAdviceIn(outcome.root, name));
+    if (advice) host.note(advice);
     return written;
   };
   return { report, preview: async (outcome) => preview({ ...(await withBaselines(outcome)), fold: outcome.fold }) };

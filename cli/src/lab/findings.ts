@@ -6,6 +6,7 @@ import { labRule } from '../../../core/lint/lab-rules';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { DesignKind, Severity } from '../../../core/lint/rule';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
+import type { FindingView } from '../../../core/picture/view';
 import { appAt } from '../../../core/project/project';
 import { getOrCreate, groupBy } from '../../../core/text/collections';
 import type { Range } from '../../../core/text/positions';
@@ -13,6 +14,7 @@ import { designNameAt } from '../../../core/workspace/design';
 import { withForwardSlashes } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import type { Place } from '../../../lab/history/place';
+import type { Scenario } from '../../../lab/race/scenario';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { byPath } from '../lint/collect-results';
 import { targetOf } from '../lint/find-targets';
@@ -61,8 +63,26 @@ export function labFindingsOf<F extends LabFailure, S>(report: Report) {
   return findingsOf(report) as readonly { readonly path: string; readonly finding: LabFinding<F, S> }[];
 }
 
-export function jsonPlace(place: Place | undefined, shown: PathFormatter): object {
-  return place ? { path: shown(place.path), line: place.line } : {};
+export const shownPlace = ({ path: file, line }: Place, shown: PathFormatter): Place => ({ path: shown(file), line });
+
+export const jsonPlace = (place: Place | undefined, shown: PathFormatter): Partial<Place> => (place ? shownPlace(place, shown) : {});
+
+/** Returns the views of a report's findings, in the order of `compare`. */
+export function findingViews<Finding extends ReportedFinding>(
+  findings: readonly { readonly finding: Finding }[],
+  compare: (a: Finding, b: Finding) => number,
+  viewOf: (finding: Finding) => Pick<FindingView, 'failure' | 'results' | 'sources' | 'sentences'>,
+): readonly FindingView[] {
+  return findings
+    .map(({ finding }, index) => ({ finding, index }))
+    .sort((a, b) => compare(a.finding, b.finding))
+    .map(({ finding, index }) => ({
+      index,
+      message: finding.message,
+      severity: finding.severity,
+      range: finding.range,
+      ...viewOf(finding),
+    }));
 }
 
 export interface RunOccurrences {
@@ -174,4 +194,9 @@ function documentsOf(
       return [shown(file), missing > 0 ? documentOf(document.text + '\n'.repeat(missing)) : document];
     }),
   );
+}
+
+/** What identifies a scenario or a drill in JSON. */
+export function jsonOutline({ id, name, place }: Pick<Scenario, 'id' | 'name' | 'place'>, shown: PathFormatter): object {
+  return { id, name, ...jsonPlace(place, shown) };
 }

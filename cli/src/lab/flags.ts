@@ -15,26 +15,12 @@ export const labFormats = [...formatNames, 'events'] as const;
 
 export type LabFormat = (typeof labFormats)[number];
 
-/** `parts` names the things that `--shard` divides, for the help text. */
-export const budgetFlags = (parts: string): Flags => ({
-  shard: { value: 'I/N', help: `run only part I of N of the ${parts}` },
-  'time-budget': { value: 'DURATION', help: 'stop after this long, such as 90s or 10m, and report the results so far' },
-});
-
-export const bootFlags: Flags = {
-  'allow-host': { value: 'HOST[:PORT]', repeatable: true, help: 'let the application really use this host, or the Unix socket at a path' },
-  'ignore-host': { value: 'HOST[:PORT]', repeatable: true, help: 'keep this host blocked, without making a scenario inconclusive' },
-  'allow-program': { value: 'NAME', repeatable: true, help: 'let the application start this program, which is not fenced' },
-  'allow-write': { value: 'PATH', repeatable: true, help: 'let the application really change this folder or file outside the project' },
-  'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
-  'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
-  copy: { value: 'PATH', repeatable: true, help: 'copy this folder to the nodes, although it is large and git ignores it' },
-  offline: { help: 'also let no call connect to this machine, start a program or write outside' },
-};
-
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
 
-/** Converts `budgetFlags` and `bootFlags` to lab options. */
+export const pickSharedFlags = (...names: readonly string[]): Flags =>
+  Object.fromEntries(Object.entries(sharedLabFlags).filter(([name]) => names.includes(name)));
+
+/** Converts the flags of budgets and of the boot to lab options. */
 export function readRunOptions(parsed: ParsedArguments) {
   return {
     shard: shardOf(parsed.value('shard')),

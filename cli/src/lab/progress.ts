@@ -1,33 +1,41 @@
 /** Progress output while the lab runs: a status line on a terminal, an occasional line in a log, or JSON events. */
 
+import { isFor } from '../../../core/lab/advice';
+import { positionText, type RunProgress, timeLeftText } from '../../../core/lab/progress';
+import { countWithNoun } from '../../../core/text/words';
+import type { Scenario } from '../../../lab/race/scenario';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
+import { jsonOutline } from './findings';
 import { maskJson } from './secrets';
 
-export type LabEvent =
-  | { readonly type: 'planned'; readonly root: string }
-  | { readonly type: 'started' | 'finished' }
-  | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly remainingMs: number };
-
-/** Formats one command's progress events. */
-export interface ProgressFormatter<Event extends LabEvent> {
-  /** Whether progress events come many times a second, so that most can be dropped. */
-  readonly isFrequent: boolean;
-  /** The noun in "Scenario 2 of 5". The default is `Scenario`. */
-  readonly unit?: string;
-  /** The fields of an event in `--format events`, besides `type`. */
-  json(event: Event, shown: PathFormatter): object;
-  /** Called for every event of text progress. For a `progress` event, returns the details that end the status line. */
-  status(event: Event): readonly string[];
+/** The end of a race or a drill. Only a race has its `result` yet: a drill is judged later. */
+export interface FinishedEvent {
+  readonly type: 'finished';
+  readonly result?: { readonly status: string };
 }
 
-export interface LabProgressReporter<Event> {
+export type LabEvent<Finished> =
+  | { readonly type: 'planned'; readonly root: string; readonly scenarios: readonly Pick<Scenario, 'id' | 'name' | 'place'>[] }
+  | { readonly type: 'started'; readonly scenario: Pick<Scenario, 'id'> }
+  | RunProgress
+  | Finished;
+
+/** How the events of one command are written with `--format events`. */
+export interface EventFormat<Finished> {
+  /** Whether progress events come many times a second, so that most can be dropped. */
+  readonly isFrequent?: boolean;
+  /** The fields of a `finished` event, besides `type`. */
+  finished?(event: Finished, shown: PathFormatter): object;
+}
+
+export interface LabProgressReporter<Finished> {
   /** Shows a notice of what will run, or the name of a slow stage. */
-  message(text: string): void;
+  message(text: string, kind?: 'notice'): void;
   /** Updates the progress within the current stage. May be called many times a second. */
   status(text: string): void;
-  event(event: Event): void;
+  event(event: LabEvent<Finished>): void;
   /** Ends the progress, and removes the status line. */
   clear(): void;
 }
@@ -69,10 +77,9 @@ class Heartbeat {
     return performance.now() - this.#shownAt >= this.intervalMs;
   }
 
-  /** Restarts the interval. `message` becomes the current stage unless it ends in a period, which marks a notice. */
-  noteShown(message?: string): void {
+  /** Restarts the interval. */
+  noteShown(): void {
     this.#shownAt = performance.now();
-    if (message && !message.endsWith('.')) this.stage = message;
   }
 
   stop(): void {
@@ -80,61 +87,59 @@ class Heartbeat {
   }
 }
 
-export function createEventProgress<Event extends LabEvent>(
+export function createEventProgress<Finished extends FinishedEvent>(
   host: Host,
-  { isFrequent, json }: ProgressFormatter<Event>,
-): LabProgressReporter<Event> {
+  { isFrequent, finished }: EventFormat<Finished>,
+): LabProgressReporter<Finished> {
   const isDue = throttle(isFrequent ? 250 : 0);
   let shown: PathFormatter = (file) => file;
-  const message = (text: string) => writeEvent(host, { type: 'message', text });
+  let messages = 0;
+  const message = (text: string) =>
+    writeEvent(host, { type: 'message', text, ...(messages++ === 0 && isFor('editor') && { isAnnouncement: true }) });
   const isStatusDue = throttle(5000);
   return {
     message,
     status: (text) => isStatusDue() && message(text),
     event(event) {
       const { type } = event;
-      if (event.type === 'planned') shown = createPathFormatter(host.cwd, event.root);
-      if (type !== 'progress' || isDue()) writeEvent(host, { type, ...(type === 'planned' && { version: 1 }), ...json(event, shown) });
+      if (event.type === 'planned') {
+        shown = createPathFormatter(host.cwd, event.root);
+        writeEvent(host, { type, version: 1, scenarios: event.scenarios.map((scenario) => jsonOutline(scenario, shown)) });
+      } else if (event.type === 'started') writeEvent(host, { type, id: event.scenario.id });
+      else if (event.type === 'finished') writeEvent(host, { type, ...finished?.(event, shown) });
+      else if (isDue()) writeEvent(host, event);
     },
     clear() {},
   };
 }
 
 /** Shows progress on stderr. The first message, which announces what will run, appears even if `isQuiet`. */
-export function createTextProgress<Event extends LabEvent>(
-  host: Host,
-  formatter: ProgressFormatter<Event>,
-  isQuiet: boolean,
-): LabProgressReporter<Event> {
+export function createTextProgress(host: Host, isQuiet: boolean): LabProgressReporter<FinishedEvent> {
   const { statusLine, note } = host;
   const show = (text: string) => (statusLine ? statusLine.show(text) : note(oneLine(text)));
   // CI systems stop a job that is silent for long.
   const heartbeat = new Heartbeat(statusLine ? 900 : 15_000, (text) => isQuiet || show(text));
-  let messages = 0;
+  let [messages, failed] = [0, 0];
   return {
     clear() {
       heartbeat.stop();
       statusLine?.erase();
     },
-    message(text) {
+    message(text, kind) {
       if (messages++ === 0 || !isQuiet) note(text);
-      heartbeat.noteShown(text);
+      if (kind !== 'notice') heartbeat.stage = text;
+      heartbeat.noteShown();
     },
     status(text) {
       heartbeat.stage = text;
     },
     event(event) {
-      const details = formatter.status(event);
+      if (event.type === 'finished' && event.result?.status === 'failed') failed++;
       if (event.type !== 'progress' || isQuiet) return;
-      const { finished, total, remainingMs } = event;
-      const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
+      const { remainingMs, schedules = 0, text, test } = event;
       // The details come last, because a narrow terminal cuts the line off.
-      const parts = [
-        `${formatter.unit ?? 'Scenario'} ${Math.min(finished + 1, total)} of ${total}`,
-        ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
-        ...details,
-      ];
-      heartbeat.stage = parts.join(', ');
+      const details = [test ?? text?.replace(/\.$/, '') ?? countWithNoun(schedules, 'run'), failed > 0 && `${failed} failed`];
+      heartbeat.stage = [positionText(event), remainingMs >= 1000 && timeLeftText(event), ...details].filter(Boolean).join(', ');
       if (!statusLine && !heartbeat.isDue) return;
       show(heartbeat.stage);
       heartbeat.noteShown();

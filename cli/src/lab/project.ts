@@ -5,6 +5,7 @@ import { tryOrUndefined } from '../../../core/text/attempt';
 import type * as Lab from '../../../lab/index';
 import type { ParsedArguments } from '../options/arguments';
 import { directoryAt, isProjectDirectory, noProjectAt } from '../options/project-argument';
+import type { MixFiles } from './mix-files';
 
 export interface LabProject {
   /** The directory where the upward search for the project starts. */
@@ -15,10 +16,15 @@ export interface LabProject {
 }
 
 /** Finds the project from, in order: `--project`, a drill's `--finding`, a single directory argument, the working directory, or the first file. */
-export function projectAndFiles(parsed: ParsedArguments, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
+export function projectAndFiles(
+  parsed: ParsedArguments,
+  cwd: string,
+  lab: typeof Lab,
+  mix: MixFiles,
+): { project: LabProject; files: readonly string[] } {
   const projectAt = (given: string): LabProject => {
     const directory = directoryAt(given, cwd);
-    const root = tryOrUndefined(() => lab.findProjectRoot(directory));
+    const root = tryOrUndefined(() => mix.rootOf(lab.findProjectRoot(directory)));
     const requireRoot = () => {
       if (root === undefined) throw noProjectAt(given);
       return root;

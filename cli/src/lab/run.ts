@@ -8,19 +8,20 @@ import { Failure } from '../failure';
 import type { ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
 import { readAllowed } from './allowed';
-import { createEventProgress, createTextProgress, type LabEvent, type ProgressFormatter, writeEvent } from './progress';
+import type { LabCommandContext } from './command';
+import { createEventProgress, createTextProgress, type EventFormat, type FinishedEvent, type LabEvent, writeEvent } from './progress';
 
 const stopping = 'Stopping the nodes and cleaning up';
 
-export async function runInLab<Event extends LabEvent, Result>(
+export async function runInLab<Result, Finished extends FinishedEvent = never>(
   parsed: ParsedArguments,
   host: Host,
-  root: string,
-  formatter: ProgressFormatter<Event>,
-  run: (options: LabOptions & { onEvent(event: Event): void }) => Promise<Result>,
+  { project, blocked }: LabCommandContext,
+  format: EventFormat<Finished>,
+  run: (options: LabOptions & { onEvent(event: LabEvent<Finished>): void }) => Promise<Result>,
 ): Promise<Result> {
   const isEvents = parsed.value('format') === 'events';
-  const progress = isEvents ? createEventProgress(host, formatter) : createTextProgress(host, formatter, parsed.has('no-progress'));
+  const progress = isEvents ? createEventProgress(host, format) : createTextProgress(host, parsed.has('no-progress'));
   const controller = new AbortController();
   const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
   const onSignal = () => {
@@ -36,7 +37,7 @@ export async function runInLab<Event extends LabEvent, Result>(
   try {
     const { env } = host;
     return await run({
-      cwd: root,
+      cwd: project.requireRoot(),
       env,
       cache: userCacheFolder(env),
       copies: parsed.values('copy').map((file) => path.resolve(host.cwd, file)),
@@ -45,7 +46,10 @@ export async function runInLab<Event extends LabEvent, Result>(
       progress: progress.message,
       status: progress.status,
       onEvent: (event) => (controller.signal.aborted && event.type === 'progress' ? undefined : progress.event(event)),
-      onBlocked: isEvents ? (access) => writeEvent(host, blockedEvent(access)) : undefined,
+      onBlocked(access) {
+        blocked.push(access);
+        if (isEvents) writeEvent(host, blockedEvent(access));
+      },
     });
   } finally {
     process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('disconnect', interrupt);

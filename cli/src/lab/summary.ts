@@ -1,43 +1,12 @@
-/** Helpers for the short summary of a race or a drill: a row for each scenario, the coverage gaps, and the verdict. */
+/** Counts and short lists for the verdicts of all tools. */
 
 import { isOneOf } from '../../../core/text/one-of';
 import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { Report } from '../output/report';
-import { type Colours, oneLine } from '../terminal/text';
-
-export interface SummaryRow {
-  readonly status: string;
-  readonly name: string;
-  readonly remark?: string | undefined;
-  /** Extra lines to print below the row. */
-  readonly notes?: readonly string[];
-}
+import { oneLine } from '../terminal/text';
 
 /** Whether a scenario was judged, rather than skipped, cut short or inconclusive. */
-export const hasResult = ({ status }: Pick<SummaryRow, 'status'>): boolean => isOneOf(status, 'passed', 'survived', 'failed');
-
-/** A longer name overflows its column instead of widening it for all rows. */
-const maxNameWidth = 50;
-
-export function rowLines(rows: readonly SummaryRow[], colours: Colours): readonly string[] {
-  const paints: Record<string, Colours['dim']> = {
-    failed: colours.red,
-    passed: colours.green,
-    fixed: colours.green,
-    inconclusive: colours.yellow,
-    info: colours.yellow,
-  };
-  const statusWidth = Math.max(0, ...rows.map(({ status }) => status.length));
-  const nameWidth = Math.max(0, ...rows.map(({ name }) => (name.length > maxNameWidth ? 0 : name.length)));
-  return rows.flatMap(({ status, name, remark = '', notes = [] }) => [
-    `  ${(paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth))}  ${oneLine(name).padEnd(nameWidth)}  ${oneLine(remark)}`.trimEnd(),
-    ...notes.map((note) => `${' '.repeat(statusWidth + 4)}${colours.dim(oneLine(note))}`),
-  ]);
-}
-
-/** Joins blocks of lines with a blank line between them, skipping empty blocks. */
-export const joinParagraphs = (blocks: readonly (readonly string[])[]): string =>
-  `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
+export const hasResult = ({ status }: { readonly status: string }): boolean => isOneOf(status, 'passed', 'survived', 'failed');
 
 /** Lists the first `most` names, as in `a, b and 3 more`. */
 export function abbreviateList(names: readonly string[], most: number): string {
@@ -56,4 +25,15 @@ export function abbreviateReasons(reasons: readonly string[]): string | undefine
 export function describeHiddenFindings({ summary: { suppressed, inBaseline } }: Report): string {
   const parts = [suppressed > 0 && `${suppressed} suppressed`, inBaseline > 0 && `${inBaseline} in the baseline`].filter(Boolean);
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';
+}
+
+export function countByStatus<Status extends string>(statuses: readonly Status[], results: readonly { readonly status: Status }[]) {
+  return Object.fromEntries(statuses.map((status) => [status, results.filter((result) => result.status === status).length]));
+}
+
+/** Formats counts as `1 failed, 2 not run`. */
+export function describeStatusCounts(amounts: Readonly<Record<string, number>>): string {
+  return Object.entries(amounts)
+    .flatMap(([status, amount]) => (amount > 0 ? [`${amount} ${status.replace('-', ' ')}`] : []))
+    .join(', ');
 }

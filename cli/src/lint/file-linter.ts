@@ -22,7 +22,7 @@ export interface FileJob {
 /** A file with the rules to run on it: `candidates` are those whose triggers match. */
 export interface LintJob extends FileJob {
   readonly candidates: readonly Rule[];
-  /** The project at the commit of `--changed-since`. */
+  /** The project at the commit of `--changed-since`, if a candidate reads it. */
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
   readonly formatting: SuggestionFormatting | undefined;

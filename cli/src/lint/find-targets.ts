@@ -63,6 +63,8 @@ export interface FoundTargets {
   readonly notes: readonly ProblemNote[];
 }
 
+export const ignoredTemplateNote = 'Not checked: git ignores this file, so it is only read for the settings of the release.';
+
 /** Finds the files to lint at the given paths. Throws a `Failure` if a path does not exist. */
 export async function findTargets(args: readonly string[], workspace: Workspace, asked: UserSettings, cwd: string): Promise<FoundTargets> {
   const notes: ProblemNote[] = [];
@@ -87,6 +89,7 @@ export async function findTargets(args: readonly string[], workspace: Workspace,
   }
   const all: Target[] = [];
   for (const plain of found.values()) all.push(await targetOf(plain, workspace, asked, cwd));
+  for (const { shown, settings } of all) if (settings.isIgnored) notes.push({ path: shown, message: ignoredTemplateNote, fatal: false });
   const targets = all.filter(({ named, settings }) => named || !settings.isExcluded).sort((a, b) => comparePaths(a.shown, b.shown));
   return { targets, excluded: all.length - targets.length, notes: [...notes, ...configurationNotes(all, cwd)] };
 }

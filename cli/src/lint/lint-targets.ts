@@ -28,7 +28,7 @@ import { byPath, createResultCollector } from './collect-results';
 import { createSyntaxCoverageTracker, problemNote } from './coverage';
 import { createFileLinter, type LintJob } from './file-linter';
 import type { Target, TargetWithoutSettings } from './find-targets';
-import { baseFindingsWithMoves, createMoveSourceTest } from './moved-findings';
+import { createMoveSourceTest, severitiesAtBase } from './moved-findings';
 import type { BaseCommitWorkspace, RunWorkspace } from './open-workspace';
 import type { ParserThreads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
@@ -52,7 +52,7 @@ export interface LintRun extends SyntaxCoverage {
   readonly files: number;
   /** Number of files that are not lintable text or could not be read. */
   readonly skipped: number;
-  /** For `--changed-since`: the base commit's findings in the files that have findings now. */
+  /** For `--changed-since`: what the base commit had of the findings in `before` and `after`. */
   readonly old: BaseCommitSeverities;
 }
 
@@ -78,7 +78,7 @@ export interface LintRequest {
   readonly cache?: Cache | undefined;
   /** Whether the caller goes on to analyse the projects. They then stay in memory, and the caller closes the cache. */
   readonly keepsProjects?: boolean;
-  /** Whether the caller uses no fix or suggestion, so that cached findings serve with or without them. */
+  /** Whether the report shows no fix or suggestion, so that cached findings serve with or without them. */
   readonly ignoresEdits?: boolean;
   /** Whether the report shows suggestions. */
   readonly suggesting?: boolean;
@@ -175,7 +175,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const planJobs = async (
     loaded: LoadedProjectTargets,
   ): Promise<{ jobs: ReadonlyMap<Target, LintJob>; unneeded: readonly TargetText[] }> => {
-    const { texts, project, previous } = loaded;
+    const { texts, project } = loaded;
     const unneeded: TargetText[] = [];
     const jobs = new Map<Target, LintJob>();
     const candidatesOf = createCandidateFinder(loaded);
@@ -187,8 +187,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0 && !watch) continue;
       const formatting = request.suggesting ? await suggestionFormattingAt(settings, workspace) : undefined;
       const fixFormatting = usesFixes ? (formatting ?? (await suggestionFormattingAt(settings, workspace))) : undefined;
-      const job = { settings, text, project, candidates, previous, formatting, fixFormatting };
-      jobs.set(target, job);
+      const previous = candidates.some(({ readsPrevious }) => readsPrevious) ? loaded.previous : undefined;
+      jobs.set(target, { settings, text, project, candidates, previous, formatting, fixFormatting });
     }
     return { jobs, unneeded };
   };
@@ -253,6 +253,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
           disk.put(file, { kind: 'text', text });
           projects.changed(file);
         }
+        // A cache serves one state of a project, so each pass starts anew, like a run after an edit.
+        cache?.advance(root);
+        if (cache && root !== undefined) projects.drop(root);
         return lintGroup(root, [...group.values()]);
       },
     });
@@ -284,8 +287,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   if (!request.keepsProjects) cache?.close();
   const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
   const [first, last] = [before.all(), after.all()];
-  const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
-  const old = past ? await lintBaseCommit(first, withFindings, request, past) : new Map();
+  const old = past ? await lintBaseCommit(first, last, request, past) : new Map();
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
 
@@ -317,15 +319,16 @@ function lockfileNotes(root: string, { workspace, disk, cwd }: LintRequest): rea
   return problem ? [problemNote(shown, text ?? '', problem)] : [];
 }
 
-/** Lints the base commit's version of the files in `shown`, and of the files that findings in `now` may have moved from. */
+/** Lints the base commit's version of the files that have findings, before or after the fixes, and of those that they may have moved from. */
 async function lintBaseCommit(
   now: Findings,
-  shown: ReadonlySet<string>,
+  fixed: Findings,
   request: LintRequest,
   past: BaseCommitWorkspace,
 ): Promise<BaseCommitSeverities> {
   const { rules, cwd, asked = { levels: new Map() } } = request;
-  const { workspace, disk, commit } = past;
+  const { workspace, disk, commit, cache } = past;
+  const shown = new Set([...findingsOf(now), ...findingsOf(fixed)].map(({ path }) => path));
   const changedTexts = new Map<string, string>();
   const addChanged = ({ file, shown }: TargetWithoutSettings): void => {
     const source = request.disk.read(file);
@@ -348,7 +351,8 @@ async function lintBaseCommit(
     const settings = await workspace.settingsOf(plain.file, (configuration) => overrideWithSettings(configuration, asked));
     if (plain.named || !settings.isExcluded) targets.push({ ...plain, settings });
   }
-  return baseFindingsWithMoves((await lintTargets({ workspace, disk, targets, rules, cwd })).before, now, changedTexts);
+  const { before } = await lintTargets({ workspace, disk, targets, rules, cwd, cache, ignoresEdits: true });
+  return new Map([now, fixed].flatMap((findings) => [...severitiesAtBase(before, findings, changedTexts)]));
 }
 
 /** Groups the targets by project root, then by file. */

@@ -72,5 +72,5 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const before = diskAtCommit(past, disk);
   // The current `--config` file applies to the base commit too.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
-  return { ...open(disk, options.cache), past: { ...open(before), commit: past } };
+  return { ...open(disk, options.cache), past: { ...open(before, options.cache?.readOnly()), commit: past } };
 }

@@ -10,7 +10,9 @@ export type RunKind = (typeof runKinds)[number];
 export type ReportingCommand = Exclude<RunKind, 'drill --from-tests'>;
 
 export const runKindOfRule = (id: string): RunKind =>
-  id === 'drill-state-on-one-node' || id === 'drill-state-lost-at-deploy' ? 'drill --from-tests' : commandOfRule(id);
+  ['drill-state-on-one-node', 'drill-state-lost-at-deploy', 'drill-crash-on-two-nodes'].includes(id)
+    ? 'drill --from-tests'
+    : commandOfRule(id);
 
 /** Unknown ids belong to `check`. */
 export function commandOfRule(id: string): ReportingCommand {

@@ -10,6 +10,7 @@ import {
   type Baseline,
   type BaselineEntry,
   type BrokenBaseline,
+  createIdenticalLinesNote,
   entryPathOf,
   lineHashOf,
   matchBaseline,
@@ -118,13 +119,8 @@ export function writeBaseline(
   return { written: own.length, kept: findings.length - own.length };
 }
 
-/** The severity of each finding at the base commit, by fingerprint. */
-export type BaseCommitSeverities = ReadonlyMap<string, Severity>;
-
-export function severitiesByFingerprint(all: Findings): BaseCommitSeverities {
-  const fingerprintOf = createFingerprints(all);
-  return new Map(findingsOf(all).map(({ path: shown, finding }) => [fingerprintOf(shown, finding), finding.severity]));
-}
+/** The severity that a finding had at the base commit. A new finding has none. */
+export type BaseCommitSeverities = ReadonlyMap<LintFinding, Severity>;
 
 /**
  * Removes findings that are in the baseline, or that the base commit had at the same or a higher severity. `linted` has the display paths
@@ -137,7 +133,6 @@ export function withoutKnownFindings(
   linted: readonly string[],
   cwd: string,
 ): BaselineComparison {
-  const fingerprintOf = createFingerprints(all);
   const formerPlacesOf = onceFor((baseline: Baseline) =>
     createFormerPlaceMatcher(baseline.entries, all, (shown) => recordedPathOf(baseline, absolutePathOf(shown, cwd))),
   );
@@ -150,13 +145,13 @@ export function withoutKnownFindings(
     const matches = baseline && matchBaseline(baseline, absolutePathOf(result.path, cwd), text, result.findings);
     for (const entry of matches?.values() ?? []) found.add(entry);
     const findings = result.findings.filter((finding) => {
-      const before = old.size > 0 ? old.get(fingerprintOf(result.path, finding)) : undefined;
+      const before = old.get(finding);
       const isKnown = baseline && (matches?.has(finding) || formerPlacesOf(baseline)(finding));
       if (isKnown) known++;
       if (isKnown && finding.sharedFault) knownFaults.add(sharedFaultOf(finding));
       return !isKnown && (before === undefined || severities.indexOf(before) > severities.indexOf(finding.severity));
     });
-    return { ...result, findings };
+    return { ...result, findings: matches ? findings.map(createIdenticalLinesNote(matches, text, result.findings)) : findings };
   });
   // An entry for a shared fault covers all its files: older baselines list only one of them.
   const results = unlisted.flatMap((result) => {

@@ -18,7 +18,7 @@ import { applyOrWriteBaseline, reportOf } from './assemble-report';
 import { type BaselineLookup, baselineOfFlags, configuredBaselines } from './baseline';
 import { readReportOptions, writeOutputs } from './destinations';
 import { exitStatusOf } from './exit-status';
-import type { Findings, ProblemNote, Report, ReportedRule, Summary } from './report';
+import type { Findings, ProblemNote, Report, ReportedRule } from './report';
 
 export interface CommandOutcome {
   readonly findings: Findings;
@@ -34,14 +34,18 @@ export interface CommandOutcome {
   readonly howToGoOn?: string | undefined;
   /** Merges findings that share a cause. Runs after the baseline has been applied. */
   readonly fold?: ((findings: Findings) => Findings) | undefined;
+  /** `report` has the findings that remain after the baseline and `fold`. */
+  describe(report: Report): Description;
+}
+
+/** The report that `pretty` and `json` get includes the conclusion. */
+export interface Description {
   /** The summary line. */
-  conclusion(summary: Summary, report: Report): string;
-  readonly isInconclusive?: (report: Report) => boolean;
-  /** Returns the lines to print after the summary on stderr, for formats other than `pretty`. */
-  readonly remarks?: (report: Report) => readonly string[];
+  readonly conclusion: string;
+  readonly isInconclusive?: boolean;
+  /** The lines to print after the summary on stderr, for formats other than `pretty`. */
+  readonly remarks?: readonly string[];
   pretty(report: Report, colours: Colours): string;
-  /** Returns the next-step advice that ends a `pretty` output file. On stdout the command prints its own. */
-  readonly next?: ((report: Report) => string) | undefined;
   json(report: Report): string;
 }
 
@@ -79,33 +83,11 @@ export function openReporter(
     baselinesOf: async (opened, paths) =>
       givenBaseline ?? (opened ? configuredBaselines(opened.workspace, paths, host.cwd) : () => undefined),
     preview,
-    write(
-      {
-        findings,
-        baselineOf,
-        problems = [],
-        statesProblems,
-        hasStopped,
-        keepsFiles,
-        howToGoOn,
-        fold,
-        conclusion,
-        isInconclusive,
-        remarks = () => [],
-        pretty,
-        next,
-        json,
-      },
-      format,
-    ) {
+    write({ findings, baselineOf, problems = [], statesProblems, hasStopped, keepsFiles, howToGoOn, fold, describe }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
-      const counted = preview({ findings, baselineOf, fold, problems });
-      const report = {
-        ...counted,
-        howToGoOn,
-        conclusion: conclusion(counted.summary, counted),
-        isInconclusive: isInconclusive?.(counted) ?? false,
-      };
+      const counted = { ...preview({ findings, baselineOf, fold, problems }), howToGoOn };
+      const { conclusion, isInconclusive = false, remarks = [], pretty, json } = describe(counted);
+      const report = { ...counted, conclusion, isInconclusive };
       // `json` masks its own fields, because some of them are source text.
       const textOf = (name: FormatName, colours: Colours) =>
         name === 'json' ? json(report) : maskValues({ ...formats, pretty }[name](report, colours));
@@ -114,9 +96,8 @@ export function openReporter(
         host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty')
-        host.note([report.conclusion, ...remarks(report), ...(howToGoOn ? [howToGoOn] : [])].join('\n'));
-      if (!keepsFiles)
-        writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
+        host.note([report.conclusion, ...remarks, ...(howToGoOn ? [howToGoOn] : [])].join('\n'));
+      if (!keepsFiles) writeOutputs(reporting, host, (name) => textOf(name, noColours));
       // A failing finding gives status 1, even if other parts of the run could not finish.
       return { report, status: exitStatusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },

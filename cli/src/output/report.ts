@@ -180,7 +180,7 @@ export function describeSummary({ summary, conclusion }: Report): string {
 }
 
 /** Formats the counts as `1 error, 2 warnings (1 suppressed).` */
-export function describeFindings(summary: Summary, where = ''): string {
+export function describeFindings(summary: Summary, where = '', none = 'No findings'): string {
   const kinds = severities.filter((severity) => summary[severity] > 0);
   const found = kinds
     .map((severity) => (severity === 'info' ? `${summary.info} info` : countWithNoun(summary[severity], severity)))
@@ -190,7 +190,7 @@ export function describeFindings(summary: Summary, where = ''): string {
     ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
     ...describeCoverage(summary),
   ];
-  return `${found || 'No findings'}${where}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
+  return `${found || none}${where}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
 }
 
 /** Returns caveats on the number of checked files, such as `2 files not linted`. */

@@ -1,14 +1,14 @@
 /** Describes, as text and JSON, the tests and scenarios that `--changed-since` selected and left out. */
+import { whichLists } from '../../../core/lab/advice';
 import { countWithNoun } from '../../../core/text/words';
 import type { ChangedSinceSummary } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
+import { abbreviateList } from '../lab/summary';
 
 const maxNamesListed = 5;
 
-function abbreviateNames(names: readonly string[]): string {
-  const more = names.length > maxNamesListed ? ` and ${names.length - maxNamesListed} more, which --format json lists` : '';
-  return `${names.slice(0, maxNamesListed).join(', ')}${more}`;
-}
+const abbreviateNames = (names: readonly string[]): string =>
+  abbreviateList(names, maxNamesListed) + (names.length > maxNamesListed ? whichLists('--format json') : '');
 
 /** Returns the verdict's clause on how `--changed-since` narrowed the run, or undefined if it selected everything. */
 export function describeChangedSinceScope({ since, files, selectsAll, tests }: ChangedSinceSummary, hasRun: boolean): string | undefined {

@@ -1,22 +1,30 @@
 /** Describes, as text and JSON, how much of the application's own code `netsplit race` has checked. */
 
+import { isFor } from '../../../core/lab/advice';
 import { groupBy } from '../../../core/text/collections';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import type { Coverage, WriteCoverage } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
+import { abbreviateList } from '../lab/summary';
 import { jsonChange } from './change';
 
 const maxPlacesListed = 3;
 
-const leftOutReasonTexts: Readonly<Record<LeftOutReason, string>> = {
-  library: 'they go through a library',
+/** `subject` and `whose` stand for the writes, and `race` for their scenario. */
+const leftOutReasonTexts = (
+  subject: string,
+  whose: string,
+  race: string,
+  library = 'a library',
+): Readonly<Record<LeftOutReason, string>> => ({
+  library: `${subject} go through ${library}`,
   web: 'the web layer uses the Repo directly',
   'live-event': 'a LiveView event writes on what it or its page read; check in the function that writes',
-  process: 'they run in a GenServer, a Task or a job',
-  startup: 'they run when the application starts',
-  unrecorded: 'their function is not recorded, as when its Repo is in a variable',
+  process: `${subject} run in a GenServer, a Task or a job`,
+  startup: `${subject} run when the application starts`,
+  unrecorded: `${whose} function is not recorded, as when its Repo is in a variable`,
   raised: 'the call raised or did not return',
   refused: 'the call returned an error',
   'process-argument': 'an argument holds a pid, a port or a reference',
@@ -24,15 +32,21 @@ const leftOutReasonTexts: Readonly<Record<LeftOutReason, string>> = {
   'too-many-rows': 'the test has too many rows',
   'too-many-statements': 'the call runs too many statements',
   'unreadable-state': 'the rows could not be read before the first write',
-  skipped: 'their scenario was skipped',
-  'not-run': 'their scenario did not run',
-  'other-shard': 'their scenario is in another shard',
-  unchanged: 'their call runs no changed code',
+  skipped: `${race} was skipped`,
+  'not-run': `${race} did not run`,
+  'other-shard': `${race} is in another shard`,
+  unchanged: `${whose} call runs no changed code`,
   fixture: 'the tests make them themselves',
-};
+});
 
-export const describeLeftOutReason = ({ reason, library }: WriteGroup) =>
-  library === undefined ? leftOutReasonTexts[reason] : `they go through ${library}`;
+/** `standsAlone` is for a text in which no noun comes before the reason. */
+export function describeLeftOutReason({ reason, library }: WriteGroup, standsAlone = false): string {
+  const texts = standsAlone
+    ? leftOutReasonTexts('the writes', 'the', 'the race', library)
+    : leftOutReasonTexts('they', 'their', 'their scenario', library);
+  return texts[library === undefined ? reason : 'library'];
+}
+
 const countStatements = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 
 /** Returns a clause for the verdict, such as `12 of 19 writes were not raced`. Writes by test fixtures are not counted. */
@@ -66,7 +80,7 @@ function describeRacedFunctionCount(verb: string, functions: readonly string[], 
 }
 
 function writeCoverageLines({ total, raced, leftOut, fixtures }: WriteCoverage, shown: PathFormatter): readonly string[] {
-  const byReason = groupBy(leftOut, describeLeftOutReason);
+  const byReason = groupBy(leftOut, (group) => describeLeftOutReason(group));
   const placeOf = ({ name, place, tables }: WriteGroup) => {
     const at = place && `${shown(place.path)}:${place.line}`;
     return name !== undefined && at ? `${truncateLine(name, 80)} (${at})` : (name ?? at ?? (tables.join(' and ') || 'an unknown place'));
@@ -77,15 +91,14 @@ function writeCoverageLines({ total, raced, leftOut, fixtures }: WriteCoverage, 
       .sort(([, x], [, y]) => countStatements(y) - countStatements(x))
       .map(([reason, groups]) => {
         const places = [...new Set(groups.map(placeOf))];
-        const more = places.length > maxPlacesListed ? ` and ${places.length - maxPlacesListed} more` : '';
-        return `${countStatements(groups) > 0 ? `Left out (${countStatements(groups)})` : 'Not raced'}, because ${reason}: ${places.slice(0, maxPlacesListed).join(', ')}${more}.`;
+        return `${countStatements(groups) > 0 ? `Left out (${countStatements(groups)})` : 'Not raced'}, because ${reason}: ${abbreviateList(places, isFor('assistant') ? Infinity : maxPlacesListed)}.`;
       }),
   ];
 }
 
 export function jsonFunctionCoverage({ functions, writers, writes, unchecked, change }: Coverage, shown: PathFormatter): object {
   const jsonGroup = (group: WriteGroup) => {
-    const { place, isOwnTable: _, caller: __, ...rest } = group;
+    const { place, isOwnTable: _, caller: __, detailForAnyCall: ___, ...rest } = group;
     return { ...rest, because: describeLeftOutReason(group), ...jsonPlace(place, shown) };
   };
   return {

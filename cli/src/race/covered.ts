@@ -1,4 +1,5 @@
 /** Describes the schedules and crash points that the passing scenarios covered, and their limits. */
+import { isFor, option } from '../../../core/lab/advice';
 import { countWithNoun } from '../../../core/text/words';
 import type { ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
@@ -14,7 +15,7 @@ export function scheduleAndCrashCoverageLines(results: readonly ScenarioResult[]
   const interleaved = passed.filter(isInterleaved);
   return [
     ...(interleaved.length > 0 ? [schedulesLine(interleaved)] : []),
-    ...(areCrashesOff ? ['Crashes were not tried, because of --no-crashes.'] : crashLines(results, passed)),
+    ...(areCrashesOff ? [`Crashes were not tried, because of ${option('no-crashes')}.`] : crashLines(results, passed)),
     notCoveredLine(passed, crashPointsIn(results) > 0),
   ];
 }
@@ -60,7 +61,7 @@ function notCoveredLine(passed: readonly ScenarioResult[], hasCrashed: boolean):
     passed.some(isInterleaved) ? 'three calls at once' : 'calls that overlap',
     hasCrashed ? 'a second crash' : 'crashes',
     'partitions',
-    'the inside of dependencies without --pause-in',
+    `the inside of dependencies ${isFor('editor') ? 'that are not paused' : `without ${option('pause-in')}`}`,
     passed.every(({ scenario }) => scenario.hasEffects)
       ? 'effects other than mail, jobs and calls of mocks and fakes'
       : 'effects such as mail',

@@ -2,7 +2,7 @@
 
 import { raceAdviceOf, rulesOutUsualEdit } from '../../../core/race-fixes/advice';
 import type { Candidate } from '../../../core/race-fixes/candidate';
-import type { Fix } from '../../../lab/race/proof/edit';
+import type { Fix, WithheldEdit } from '../../../lab/race/proof/edit';
 import type { RaceFailure } from '../../../lab/race/result';
 
 const revisedAdvice = new WeakMap<RaceFailure, string>();
@@ -23,10 +23,16 @@ export function reviseAdvice(failures: readonly RaceFailure[], built: readonly C
   return adviceAfter(failures[0]);
 }
 
+/** An edit that is known to do harm gets only its reason. Its diff is in the JSON. */
+export const isWorthReview = ({ because }: Pick<WithheldEdit, 'because'>): boolean => because === 'not-run';
+
 /** Points to an edit that ends the race, although it is not the finding's own proven fix. */
 function adviceOnPassingEdit(fix: Fix): string | undefined {
   if (fix.status !== 'unproven') return 'The edit for another finding fixes this one too.';
-  if (fix.withheld) return 'Review the edit that ends the race. Start from the reason why it was not applied.';
+  if (fix.withheld)
+    return isWorthReview(fix.withheld)
+      ? 'Review the edit that ends the race. Start from the reason why it was not applied.'
+      : 'Start from the reason why the edit that ends the race is not recommended.';
   return fix.draft && 'An edit ended the race in a short run. Run again to finish its checks.';
 }
 

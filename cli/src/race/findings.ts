@@ -12,6 +12,8 @@ export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
   readonly confirmed?: readonly { readonly rule: string; readonly place: Place }[];
   /** Other locations that fail for the same cause. Their failures are included in `occurrences`. */
   readonly samePlaces?: readonly Place[];
+  /** The sentences on `samePlaces` and `confirmed` that the finding's message adds to the failure's. */
+  readonly remarks?: readonly string[];
 }
 
 export const raceFindingsOf: (report: Report) => readonly { readonly path: string; readonly finding: RaceFinding }[] = labFindingsOf;

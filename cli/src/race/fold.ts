@@ -75,13 +75,14 @@ function mergeByCause(all: Findings, causes: Causes, warnings: readonly LintWarn
     const cause = causes.get(head.failure);
     const where = cause && !isAtCause(head) ? `, all through ${shown(cause.path)}:${cause.line}` : '';
     const named = confirmed.map(({ rule, place }) => `\`${rule}\` at ${shown(place.path)}:${place.line}`);
+    const remarks = [
+      ...(others.length > 0 ? [`Also in ${countWithNoun(others.length, 'more place')}${where}.`] : []),
+      ...(named.length > 0 ? [`This confirms ${joinWithAnd(named)}.`] : []),
+    ];
     return {
       ...head,
-      message: [
-        head.message,
-        ...(others.length > 0 ? [`Also in ${countWithNoun(others.length, 'more place')}${where}.`] : []),
-        ...(named.length > 0 ? [`This confirms ${joinWithAnd(named)}.`] : []),
-      ].join(' '),
+      message: [head.message, ...remarks].join(' '),
+      remarks,
       related: [
         ...confirmed.flatMap(({ rule, message, place }) => relatedAt(`Confirmed (${rule}): ${message}`, place)),
         ...others.flatMap(({ failure }) => relatedAt(`The same cause: ${failure.message}`, failure.place)),

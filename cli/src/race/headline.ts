@@ -1,24 +1,17 @@
-/** Splits the message of a race's finding into a headline that fits a terminal, and the text that follows it. */
-
-export interface SplitMessage {
-  readonly headline: string;
-  /** The end of the first sentence, if it does not fit the headline. */
-  readonly overflow: string;
-  /** The sentences after the first. */
-  readonly notes: readonly string[];
-}
+/** Fits the first sentence of a race's finding into the headline of a terminal. */
 
 /** Shortens `Shop.Orders.pay/1` to `Orders.pay/1`, for each of the named calls. */
 export const withoutNamespaces = (text: string, calls: readonly string[]): string =>
   calls.reduce((short, name) => short.replace(name, () => name.replace(/^(?:[A-Z]\w*\.)+(?=[A-Z])/, '')), text);
 
-/** The headline has at most `room` characters. Only the calls in `namedElsewhere` may lose their namespaces for that. */
-export function splitMessage(message: string, room: number, namedElsewhere: readonly string[]): SplitMessage {
-  const starts = [0, ...offsetsInProse(message, /(?<=\.) (?=[A-Z])/g)];
-  const [first = '', ...notes] = starts.map((start, index) => message.slice(start, starts[index + 1]).trim());
+/**
+ * Breaks a sentence into a headline of at most `room` characters, and the rest. Only the calls in `namedElsewhere` may lose their
+ * namespaces for that.
+ */
+export function fitHeadline(first: string, room: number, namedElsewhere: readonly string[]): { headline: string; overflow: string } {
   const sentence = first.length <= room ? first : withoutNamespaces(first, namedElsewhere);
   const end = endOfHeadline(sentence, room);
-  return { headline: sentence.slice(0, end), overflow: sentence.slice(end).trim(), notes };
+  return { headline: sentence.slice(0, end), overflow: sentence.slice(end).trim() };
 }
 
 /** Returns the end of the last clause that fits, or else of the last word. */

@@ -1,15 +1,14 @@
 /** The JSON report of `netsplit race` (that of `check`, plus the scenarios), and the payloads of its events. See docs/lab/json.md. */
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
-import type { Scenario } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
-import { jsonPlace } from '../lab/findings';
+import { jsonOutline, jsonPlace } from '../lab/findings';
 import type { Report } from '../output/report';
 import { jsonFunctionCoverage } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
 import { countRacesByStatus, shownStatusOf } from './status';
-import { coverageLines, notComparedNotes } from './text';
+import { coverageLines, notesOn } from './text';
 
 export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
@@ -34,12 +33,8 @@ export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter)
   };
 }
 
-export function jsonScenario({ id, name, place }: Scenario, shown: PathFormatter): object {
-  return { id, name, ...jsonPlace(place, shown) };
-}
-
-export function jsonResult({ scenario, failures, notCompared = [], refusal, ...rest }: ScenarioResult, shown: PathFormatter): object {
-  const notes = [...(refusal ? [refusal] : []), ...rest.notes, ...notComparedNotes(notCompared)];
-  const status = shownStatusOf({ ...rest, failures });
-  return { ...jsonScenario(scenario, shown), ...rest, status, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
+export function jsonResult(result: ScenarioResult, shown: PathFormatter): object {
+  const { scenario, failures, notCompared: _, refusal: __, reasonForAnyCall: ___, ...rest } = result;
+  const [status, notes] = [shownStatusOf(result), notesOn(result)];
+  return { ...jsonOutline(scenario, shown), ...rest, status, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
 }

@@ -1,22 +1,22 @@
-/** The short summary of `netsplit race`. The long one is in `text.ts`. */
+/** The rows, gaps and verdict of `netsplit race`. The full coverage is in `text.ts`. */
+
 import { groupBy } from '../../../core/elixir/facts';
-import { sharedReasons, withoutCallName } from '../../../core/lab/race-reasons';
+import { isFor } from '../../../core/lab/advice';
+import { sharedReasons } from '../../../core/lab/race-reasons';
+import type { Row } from '../../../core/picture/view';
 import { capitalize, countWithNoun, truncateLine } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { LeftOutReason } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 import type { Problem } from '../lab/command';
-import { abbreviateList, abbreviateReasons, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
-import { countByStatus, describeStatusCounts } from '../lab/text';
+import { abbreviateList, abbreviateReasons, countByStatus, describeHiddenFindings, describeStatusCounts } from '../lab/summary';
 import type { Report } from '../output/report';
-import { type Colours, oneLine } from '../terminal/text';
 import { describeChangedSinceScope } from './change';
 import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
-import { mostSeriousFirst, raceFindingsOf } from './findings';
-import { overviewLines } from './overview';
+import { raceFindingsOf } from './findings';
 import { shownStatusOf } from './status';
-import { acceptedFailureLines, findingTexts, refusalLines } from './text';
+import { acceptedFailureLines, refusalLines } from './text';
 import { describeBudgetCoverage } from './unfinished';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
@@ -30,10 +30,7 @@ export interface RaceSummary {
   readonly results: readonly ReportedScenario[];
 }
 
-const maxRowsInFull = 10;
-/** If the findings take more lines than this, only the first `findingsInFull` are printed with their steps. */
-const maxLinesInFull = 200;
-const findingsInFull = 3;
+export const maxRowsInFull = 10;
 
 /**
  * Sorts the scenarios by status, and marks failed ones as `fixed` or `known` if `report` no longer has their finding. `unfixed` is the
@@ -55,66 +52,30 @@ export function summarise(race: RaceReport, report: Report, unfixed: Report = re
   return { race, report, results: results.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status)) };
 }
 
-/** `keepFullReport` saves the whole report and returns its path. Findings lose their steps only if that succeeds. */
-export function formatSummary(
-  summary: RaceSummary,
-  shown: PathFormatter,
-  colours: Colours,
-  width: number,
-  keepFullReport?: () => string | undefined,
-): string {
-  const { race, report, results } = summary;
-  const findings = mostSeriousFirst(report);
-  const texts = findingTexts(report, shown, colours, width);
-  const file = texts.length > findingsInFull && texts.join('\n').split('\n').length > maxLinesInFull ? keepFullReport?.() : undefined;
-  const rows = rowLines(rowsOf(summary), colours);
-  const gaps = coverageGapsOf(race, shown).map(oneLine);
-  const verdict = colours.bold(oneLine(report.conclusion ?? ''));
-  const coverage = describeBudgetCoverage(race);
-  // After a failure, the last line is about that failure. Otherwise it says how to go on.
-  const hasFailure = results.some(({ status }) => status === 'failed' || status === 'fixed');
-  const goOn = hasFailure && report.howToGoOn ? [oneLine(report.howToGoOn)] : [];
-  if (coverage && findings.length === 0) return joinParagraphs([[verdict], rows, [...gaps, ...goOn]]);
-
-  const opening = [
-    coverage ? [colours.bold(coverage)] : [],
-    ...(file ? texts.slice(0, findingsInFull) : texts).map((text) => [text]),
-    rows,
-  ];
-  const listed = findings.filter(({ finding }) => file || finding.severity !== 'info' || finding.failure.severity !== 'info');
-  if (listed.length < (results.length > maxRowsInFull ? 1 : 2)) return joinParagraphs([...opening, [...gaps, verdict, ...goOn]]);
-  const heading = listed.length > 1 ? [colours.bold(`${listed.length} findings, the most serious first:`)] : [];
-  return joinParagraphs([
-    ...opening,
-    [...gaps, ...(file ? [oneLine(`The steps of all ${findings.length} findings, and the full coverage, are in ${file}`)] : [])],
-    [...heading, ...overviewLines(listed, colours)],
-    [verdict, ...goOn],
-  ]);
-}
-
 /**
  * Returns a row per scenario, merging identical rows. A long list has only the scenarios that should have a result and lack one, with a row
  * for each reason. It is empty if no application code was checked.
  */
-function rowsOf({ race, results }: RaceSummary): readonly SummaryRow[] {
+export function rowsOf({ race, results }: RaceSummary): readonly Row[] {
   const isLong = results.length > maxRowsInFull;
   const lacksResult = ({ status, scenario }: ReportedScenario) =>
     status === 'inconclusive' || (!scenario.optional && (status === 'skipped' || status === 'not-run'));
   const rows = results
-    .filter((result) => !isLong || (lacksResult(result) && !race.checked.unchecked))
-    .map((result) => ({ status: result.status, name: truncateLine(result.scenario.name, 120), remark: remarkOn(result, race) }));
+    .filter((result) => !isLong || (lacksResult(result) && !race.checked.unchecked) || (result.status === 'passed' && isFor('assistant')))
+    .map((result) => ({
+      status: result.status,
+      name: truncateLine(result.scenario.name, 120),
+      remark: result.reason === race.checked.unchecked && result.reason ? undefined : remarkOn(result),
+    }));
   return [...groupBy(rows, ({ status, name, remark }) => JSON.stringify([status, isLong || name, remark])).values()].flatMap((same) => {
     const others = isLong ? `and ${same.length - 1} more` : `(${same.length} races)`;
     return same.slice(0, 1).map((row) => (same.length > 1 ? { ...row, name: `${row.name} ${others}` } : row));
   });
 }
 
-function remarkOn(
-  { status, reason, scenario, schedules, crashes = 0, returned }: ReportedScenario,
-  { checked }: RaceReport,
-): string | undefined {
+export function remarkOn({ status, reason, scenario, schedules, crashes = 0, returned }: ReportedScenario): string | undefined {
   if (status === 'info') return 'it reproduced a failure of that severity';
-  if (status !== 'passed') return reason === checked.unchecked ? undefined : reason?.split('\n')[0];
+  if (status !== 'passed') return reason?.split('\n')[0];
   return [
     scenario.crashes !== 'only' && countWithNoun(schedules, 'order'),
     crashes > 0
@@ -140,12 +101,7 @@ function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, sho
       name:
         group.name ??
         (group.place ? `${shown(group.place.path)}:${group.place.line}` : `writes to ${group.tables.join(' and ') || 'the database'}`),
-      why:
-        firstSentenceOf(withoutCallName(group.detail ?? '')) ||
-        describeLeftOutReason(group)
-          .replace(/^they /, 'the writes ')
-          .replace(/^their scenario/, 'the race')
-          .replace(/^their /, 'the '),
+      why: firstSentenceOf(group.detailForAnyCall ?? group.detail ?? '') || describeLeftOutReason(group, true),
     }));
   const all = [...unexercised.map(({ name }) => ({ name, why: 'no write in any test that ran' })), ...leftOut];
   return [...groupBy(all, ({ why }) => why)].map(

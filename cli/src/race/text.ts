@@ -1,39 +1,19 @@
-/** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
+/** The totals and the full coverage of `netsplit race`, which `--verbose` prints. */
 
+import { isFor, option, whichLists } from '../../../core/lab/advice';
 import { firstLineOf, sharedReasons } from '../../../core/lab/race-reasons';
 import { countsOf } from '../../../core/text/collections';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';
-import { describeStatusCounts } from '../lab/text';
-import type { Report } from '../output/report';
-import { type Colours, oneLine } from '../terminal/text';
+import { firstLines } from '../lab/paint';
+import { abbreviateList, describeStatusCounts } from '../lab/summary';
 import { changedSinceLines, describeChangedSinceScope } from './change';
 import { describeUnracedWrites, functionCoverageLines } from './checked';
 import { crashPointsIn, isInterleaved, scheduleAndCrashCoverageLines } from './covered';
-import { findingText } from './failure';
-import { mostSeriousFirst } from './findings';
-import { findFixesAdvice } from './fix/next-command';
-import { countRacesByStatus, shownStatusOf } from './status';
+import { countRacesByStatus } from './status';
 
 const maxListed = 10;
-
-export function findingTexts(report: Report, shown: PathFormatter, colours: Colours, width: number): readonly string[] {
-  return mostSeriousFirst(report).map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
-}
-
-export function formatRace(report: Report, race: RaceReport, shown: PathFormatter, colours: Colours, width: number): string {
-  const texts = findingTexts(report, shown, colours, width).map((text) => `${text}\n\n`);
-  // List passing race files by name: a user who has just fixed one will look for it.
-  const passed = race.results.flatMap(({ scenario: { name, place }, ...result }) =>
-    shownStatusOf(result) === 'passed' && place?.path.endsWith('.race.exs')
-      ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)]
-      : [],
-  );
-  if (!race.fixes) texts.push(...findFixesAdvice(report).map((line) => `${line}\n\n`));
-  if (texts.length > 0 && passed.length > 0) texts.push(`${truncateList(passed).join('\n')}\n\n`);
-  return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...[...coverageLines(race, shown), ...(report.howToGoOn ? [report.howToGoOn] : [])].map(oneLine)].join('\n')}\n`;
-}
 
 /** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
 export function describeScenarioTotals({ results, checked: { writes, change } }: RaceReport): string {
@@ -76,12 +56,12 @@ export function coverageLines(
     ...notes,
     ...(unexercised.length > 0
       ? [
-          `Never exercised: ${countWithNoun(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with --call.`,
+          `Never exercised: ${countWithNoun(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with ${option('call')}.`,
         ]
       : []),
     ...truncateList(
       unexercised.map(({ name, path, line }) => `  ${name}  ${shown(path)}:${line}`),
-      30,
+      isFor('terminal') ? 30 : Infinity,
     ),
   ];
 }
@@ -101,7 +81,7 @@ export function acceptedFailureLines(results: readonly ScenarioResult[]): readon
   return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
     const names = [...new Set(unfailed.flatMap(({ accepted, scenario }) => (accepted.includes(kind) ? scenario.name : [])))];
     const some = `${names.slice(0, 2).join('; ')}${names.length > 2 ? `; and ${names.length - 2} more` : ''}`;
-    return `Not reported without --accept none: ${failureKindTexts[kind] ?? 'the state is that of no serial order'} (${some}).`;
+    return `Not reported without ${option('accept', 'none')}: ${failureKindTexts[kind] ?? 'the state is that of no serial order'} (${some}).`;
   });
 }
 
@@ -111,25 +91,26 @@ export function refusalLines(results: readonly ScenarioResult[]): readonly strin
   return truncateList([...new Set(lines)]);
 }
 
-export function notComparedNotes(values: readonly string[], most = values.length): readonly string[] {
-  const more = values.length > most ? ` and ${values.length - most} more, which --format json lists` : '';
-  return values.length > 0 ? [`Not compared, because they differ from run to run: ${values.slice(0, most).join(', ')}${more}.`] : [];
+export const notesOn = ({ refusal, notes, notCompared = [] }: ScenarioResult): readonly string[] => [
+  ...(refusal ? [refusal] : []),
+  ...notes,
+  ...notComparedNotes(notCompared),
+];
+
+function notComparedNotes(values: readonly string[], most = values.length): readonly string[] {
+  const more = values.length > most ? whichLists('--format json') : '';
+  return values.length > 0 ? [`Not compared, because they differ from run to run: ${abbreviateList(values, most)}${more}.`] : [];
 }
 
-/** Returns the scenarios' notes without duplicates, and one for all values that were not compared. */
+/** Returns the scenarios' notes without duplicates, the most frequent first, and one for all values that were not compared. */
 function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
-  const distinct = (texts: readonly string[]) => tally(texts).map(([text]) => text);
+  const distinct = (texts: readonly string[]) => [...countsOf(texts)].sort((a, b) => b[1] - a[1]).map(([text]) => text);
   return [
     ...truncateList(distinct(results.flatMap(({ notes }) => notes))),
     ...notComparedNotes(distinct(results.flatMap(({ notCompared = [] }) => notCompared)), maxListed),
   ];
 }
 
-/** Counts the occurrences of each text, most frequent first. */
-function tally(texts: readonly string[]): readonly (readonly [string, number])[] {
-  return [...countsOf(texts)].sort((a, b) => b[1] - a[1]);
-}
-
-function truncateList(lines: readonly string[], most = maxListed): readonly string[] {
-  return lines.length <= most ? lines : [...lines.slice(0, most), `… and ${lines.length - most} more, which --format json lists.`];
+export function truncateList(lines: readonly string[], most = maxListed): readonly string[] {
+  return firstLines(lines, most, `${whichLists('--format json')}.`);
 }

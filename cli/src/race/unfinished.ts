@@ -1,11 +1,12 @@
 /** What a run says when its time budget ends it: how far it got, and how to run the rest. */
+import { isFor, quotedOption } from '../../../core/lab/advice';
+import { bootOptions, labOptions } from '../../../core/lab/options';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport } from '../../../lab/race/result';
 import type { LabOutcome } from '../lab/command';
-import { bootFlags, sharedLabFlags } from '../lab/flags';
+import { pickSharedFlags } from '../lab/flags';
 import { flagsToArguments, formatProjectCommand, type NextStepContext } from '../lab/next-command';
 import { readDurationFlag } from '../options/arguments';
-import { ownFlags } from './options';
 
 /** Is 0 if the budget ended only the trials of `--fix`. */
 const countCutOff = ({ stopped, results }: RaceReport): number =>
@@ -22,24 +23,26 @@ export function describeBudgetCoverage(race: RaceReport): string | undefined {
 }
 
 /** `formatProjectCommand` adds the boot flags itself. The action and the MCP server pass output flags that the user never typed. */
-const repeatedFlags = Object.fromEntries([
-  ...Object.entries(ownFlags).filter(([name]) => !(name in bootFlags) && name !== 'time-budget'),
-  ...Object.entries(sharedLabFlags).filter(([name]) => ['config', 'rule', 'baseline', 'no-baseline', 'fail-on'].includes(name)),
-]);
+const repeatedFlags = {
+  ...Object.fromEntries(Object.entries(labOptions.race).filter(([name]) => !(name in bootOptions) && name !== 'time-budget')),
+  ...pickSharedFlags('config', 'rule', 'baseline', 'no-baseline', 'fail-on'),
+};
 
-export function unfinishedOf(race: RaceReport, ending: NextStepContext): LabOutcome['unfinished'] {
+export function unfinishedOf(race: RaceReport, ending: Pick<NextStepContext, 'parsed' | 'host' | 'root'>): LabOutcome['unfinished'] {
   const coverage = describeBudgetCoverage(race);
   if (coverage === undefined) return undefined;
+  if (isFor('editor')) return { coverage, next: 'Raise the time budget in the setting `netsplit.race.arguments` to run the rest.' };
   const { parsed } = ending;
   const [total, left] = [race.results.length, countCutOff(race)];
   // An expression may contain a secret, so it is not repeated.
-  const command = parsed.has('call')
-    ? 'the same command'
-    : formatProjectCommand(ending, 'race', ...parsed.positionals, ...flagsToArguments(parsed, repeatedFlags));
+  const again =
+    parsed.has('call') || isFor('assistant')
+      ? 'the same command'
+      : formatProjectCommand(ending, 'race', ...parsed.positionals, ...flagsToArguments(parsed, repeatedFlags));
   const minutes = left < total ? Math.round(((readDurationFlag(parsed, 'time-budget') ?? 0) * total) / (total - left) / 60_000) : 0;
   const cost = minutes > 1 ? `, and races for about ${minutes} minutes at this pace` : '';
   return {
     coverage,
-    next: `For the ${countWithNoun(left, 'race')} that did not run, run ${command}, with a larger \`--time-budget\` or none. It starts over${cost}.`,
+    next: `For the ${countWithNoun(left, 'race')} that did not run, run ${again}, with a larger ${quotedOption('time-budget')}${isFor('terminal') ? ' or none' : ''}. It starts over${cost}.`,
   };
 }

@@ -4,27 +4,33 @@ import { bullets, codeSpan, fencedCodeLines, joinLines, proseMarkdown } from '..
 import { mask } from '../../../core/text/mask';
 import { countWithNoun } from '../../../core/text/words';
 import type { Check, Failure, Verdict, VerifyRun } from '../../../lab/verify/result';
-import { describeFailedRunCount, timelineLines } from '../drill/text';
+import { describeFailedRunCount } from '../drill/summary';
 import { relativePath } from '../files/shown-paths';
-import { countByStatus, describeStatusCounts } from '../lab/text';
-import { stepLines } from '../race/failure';
+import { sectionLines } from '../lab/paint';
+import { stepLines } from '../lab/steps';
+import { countByStatus, describeStatusCounts } from '../lab/summary';
 import { noColours, oneLine } from '../terminal/text';
 import { maskedDiffLines } from './change';
 import { describeDefaultScenarios } from './default-scenarios';
+import { failureViewOf } from './findings';
 import { testCountsOf } from './json';
 import { shownStatusOf } from './status';
-import { reasonLines } from './text';
+import { reasonNotes } from './view';
 
 const maxFilesListed = 20;
 
 const keepProjectPath = (file: string): string => file;
 
-/** Returns the race and drill checks of the old commit that had a failure which is now fixed, each with only those failures. */
+const subjectOf = (failure: Failure): string => `${failure.rule} ${'test' in failure ? failure.store?.name : ''}`;
+
+/** Returns the checks of the old commit that had a failure which is now fixed, each with only those failures. */
 export function fixedChecks({ before, after }: VerifyRun): readonly Check[] {
   return before.checks.flatMap((check) => {
-    const remaining = after.checks.find(({ id }) => id === check.id)?.failures ?? check.failures;
-    const failures = check.failures.filter(({ rule }) => !remaining.some((failure) => failure.rule === rule));
-    return check.kind !== 'default' && failures.length > 0 ? [{ ...check, failures }] : [];
+    const now = after.checks.find(({ id }) => id === check.id);
+    const remaining = now?.failures ?? check.failures;
+    const failures = check.failures.filter((failure) => !remaining.some((each) => subjectOf(each) === subjectOf(failure)));
+    const isFixed = failures.length > 0 || (check.unexplained !== undefined && !now?.unexplained);
+    return check.kind !== 'default' && isFixed ? [{ ...check, failures }] : [];
   });
 }
 
@@ -50,9 +56,6 @@ export const shareableMarkdown = (text: string, run: VerifyRun): string => prose
 export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: string, flags: string): string {
   const commit = run.commit.slice(0, 10);
   const prose = (text: string) => shareableMarkdown(text, run);
-  // Replace the ref with the commit hash: a ref such as HEAD will have moved by the time this is read.
-  const pinned = (text: string) =>
-    prose(text.replaceAll(` at ${run.ref}`, ` at ${commit}`).replaceAll(` since ${run.ref}`, ` since ${commit}`));
   const fixed = fixedChecks(run);
   const seen = fixed.flatMap(({ name, failures }) => failures.map((failure) => ({ name, failure })));
   const examples = seen.filter(
@@ -65,6 +68,7 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
   const observed = joinLines([
     '### Symptoms\n',
     ...bullets(seen.map(({ name, failure }) => prose(`“${name}” failed ${describeRunsOrNodes(failure)}: ${failure.message}`))),
+    ...bullets(fixed.flatMap(({ name, unexplained }) => (unexplained ? prose(`“${name}” failed on 2 nodes: ${unexplained.message}`) : []))),
     '### Evidence\n',
     ...examples.flatMap(({ name, failure }) => [
       `${prose(`“${name}” at commit ${commit}, ${describeRuleAndLocation(failure)}:`)}\n`,
@@ -81,10 +85,10 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
     `Changed since ${commit}, and verified together: ${files.join(', ') || 'no file'}${more}.\n`,
     ...(diff.length > 0 ? fencedCodeLines('diff', diff.join('\n')) : []),
     '### Verification\n',
-    `${pinned(verdict.conclusion)}\n`,
+    `${prose(verdict.conclusion)}\n`,
     ...bullets([
       ...resultLines(run).map(prose),
-      ...reasonLines(verdict, true, keepProjectPath).map(pinned),
+      ...sectionLines({ notes: reasonNotes(verdict, keepProjectPath) }).map(prose),
       `Limits: a pass covers only the calls, schedules and faults that ran${flags && `, with ${codeSpan(withoutLocalPaths(mask(flags), run))}`}.`,
       `Guarded against regression by ${[...guards].join(', ')}.`,
     ]),
@@ -95,19 +99,21 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
 const describeRuleAndLocation = ({ rule, place }: Failure): string => `\`${rule}\` in \`${place.path}:${place.line}\``;
 
 const describeRunsOrNodes = (failure: Failure): string =>
-  'scenario' in failure ? `in ${describeFailedRunCount(failure.runs)}` : `on ${countWithNoun(failure.nodes, 'node')}`;
+  'scenario' in failure
+    ? `in ${describeFailedRunCount(failure.runs)}`
+    : `on ${countWithNoun('test' in failure ? 2 : failure.nodes, 'node')}`;
 
 function evidenceLines(failure: Failure): readonly string[] {
-  const steps =
-    'scenario' in failure ? timelineLines(failure, keepProjectPath, noColours) : stepLines(failure, keepProjectPath, noColours, 120);
-  const details = 'scenario' in failure ? failure.details : failure.differences;
-  return [...steps, '', ...details.map((text) => `  ${oneLine(text)}`)];
+  const view = failureViewOf(failure, keepProjectPath);
+  return [...stepLines(view, noColours, 120), '', ...view.differences.map((text) => `  ${oneLine(text)}`)];
 }
 
 function resultLines(run: VerifyRun): readonly string[] {
   const { checks, tests } = run.after;
   const ids = new Set(fixedChecks(run).map(({ id }) => id));
-  const others = checks.filter(({ id, kind }) => kind !== 'default' && !ids.has(id)).map((check) => ({ status: shownStatusOf(check) }));
+  const others = checks
+    .filter(({ id, kind }) => kind !== 'default' && kind !== 'test' && !ids.has(id))
+    .map((check) => ({ status: shownStatusOf(check) }));
   const defaults = describeDefaultScenarios(checks);
   const counts = tests && testCountsOf(tests);
   return [

@@ -1,5 +1,6 @@
 /** The JSON report of `netsplit verify`: that of `check`, plus the verdict and the results. See docs/lab/json.md. */
 import type { Check, SuiteResult, Verdict, VerifyRun } from '../../../lab/verify/result';
+import { jsonFailure as jsonTestFailure, jsonUnexplained } from '../drill/from-tests/failure';
 import { jsonFailure as jsonDrillFailure } from '../drill/json';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
@@ -38,18 +39,29 @@ export function jsonVerify(
       return { id, kind, name, ...jsonPlace(place, shown), acceptUnavailable, before: former.get(id), after: jsonResult(check, shown) };
     }),
     ...(after.tests && { tests: { before: before.tests && testCountsOf(before.tests), after: testCountsOf(after.tests) } }),
+    ...(after.twoNodes && {
+      twoNodes: {
+        ran: after.twoNodes.ran,
+        onTwoNodes: after.twoNodes.onTwoNodes,
+        open: run.open?.map(({ place, ...state }) => ({ ...state, ...jsonPlace(place, shown) })),
+      },
+    }),
     ...(stopped && { stopped }),
   };
 }
 
 function jsonResult(check: Check, shown: PathFormatter): object {
-  const { reason, runs, failedRuns, failures } = check;
+  const { reason, runs, failedRuns, failures, unexplained } = check;
   return {
     status: shownStatusOf(check),
     reason,
     runs,
     failedRuns,
-    failures: failures.map((each) => ('scenario' in each ? jsonDrillFailure(each, shown) : jsonRaceFailure(each, shown))),
+    failures: failures.map((each) => {
+      if ('test' in each) return jsonTestFailure(each, shown);
+      return 'scenario' in each ? jsonDrillFailure(each, shown) : jsonRaceFailure(each, shown);
+    }),
+    unexplained: unexplained && jsonUnexplained(unexplained, shown),
   };
 }
 

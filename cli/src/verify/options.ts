@@ -1,46 +1,19 @@
 /** The flags and files of `netsplit verify`. */
+import path from 'node:path';
+import { bothOptions, command } from '../../../core/lab/advice';
+import { labOptions } from '../../../core/lab/options';
 import type { VerifyOptions } from '../../../lab/verify/verify';
 import { knowledgeBaseFlag } from '../design/knowledge-base';
-import { ownFlags as drillFlags, readOverrides } from '../drill/options';
+import { readOverrides } from '../drill/options';
 import { Failure } from '../failure';
 import type { LabCommandContext } from '../lab/command';
-import { bootFlags, budgetFlags, namedFiles, readRunOptions, sharedLabFlags } from '../lab/flags';
+import { namedFiles, readRunOptions, sharedLabFlags } from '../lab/flags';
 import { type Flags, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
-import { ownFlags as raceFlags, readRaceOptions } from '../race/options';
-
-const pickFlags = (flags: Flags, names: readonly string[]): Flags =>
-  Object.fromEntries(Object.entries(flags).filter(([name]) => names.includes(name)));
-
-export const runFlags: Flags = {
-  ...pickFlags(raceFlags, [
-    'no-crashes',
-    'ignore',
-    'accept',
-    'pause-in',
-    'switches',
-    'call-timeout',
-    'max-steps',
-    'max-schedules',
-    'max-rows',
-  ]),
-  ...pickFlags(drillFlags, ['scenario', 'split', 'console-name', 'settle', 'serial']),
-  nodes: { value: 'N', help: 'nodes in each drill; without drill files, in each race' },
-  repeat: { value: 'N', help: 'run each drill this often (default and minimum: 3)' },
-  ...bootFlags,
-};
-
-/** The flags of `race` and `drill` that `verify` needs to see the same failure. */
-export const reproductionFlags: Flags = { ...runFlags, ...pickFlags(sharedLabFlags, ['project', 'config']) };
+import { readRaceOptions } from '../race/options';
 
 export const verifyFlags: Flags = {
-  against: { value: 'REF', help: 'the commit that has the bug (default: HEAD)' },
-  'no-tests': { help: 'do not run mix test' },
-  'no-cache': { help: 'run REF again, although its results are known' },
+  ...labOptions.verify,
   write: { ...knowledgeBaseFlag, help: `record a verified fix: ${knowledgeBaseFlag.help}` },
-  'root-cause': { value: 'TEXT', help: 'with --write: why the bug happened, in your words' },
-  ...runFlags,
-  ...budgetFlags('races and drills'),
-  verbose: { help: 'list every scenario and every reason' },
   ...Object.fromEntries(Object.entries(sharedLabFlags).filter(([name]) => name !== 'write-baseline')),
   'fail-on': { value: 'SEVERITY', help: 'never: exit with 0 in place of 1; no severity changes the verdict' },
 };
@@ -51,7 +24,12 @@ export function readVerifyOptions(parsed: ParsedArguments, labRun: LabCommandCon
   requireCompanionFlag(parsed, 'root-cause', ['write']);
   const ref = parsed.value('against') ?? 'HEAD';
   if (ref.trim() === '') throw new Failure('`--against` needs a git ref, such as `--against origin/main`.');
-  const { races, drills } = filesOf(parsed, labRun, cwd);
+  const isFromTests = parsed.has('from-tests');
+  if (isFromTests && parsed.has('no-tests')) throw new Failure(`${bothOptions('from-tests', 'no-tests')} exclude each other.`);
+  const tests = isFromTests ? parsed.positionals.filter((file) => /_test\.exs(?::\d+)*$/.test(file)) : [];
+  const root = labRun.project.requireRoot();
+  const testFiles = tests.map((file) => path.relative(root, labRun.lab.resolveTestFile(file, cwd)));
+  const { races, drills } = filesOf({ ...parsed, positionals: parsed.positionals.filter((file) => !tests.includes(file)) }, labRun, cwd);
   const withoutNodes: ParsedArguments = { ...parsed, value: (flag) => (flag === 'nodes' ? undefined : parsed.value(flag)) };
   const { overrides = {}, ignore = [], pauseIn = [], crashes = true } = readRaceOptions(drills.length > 0 ? withoutNodes : parsed);
   return {
@@ -62,14 +40,16 @@ export function readVerifyOptions(parsed: ParsedArguments, labRun: LabCommandCon
     race: { overrides, ignore, pauseIn, crashes },
     drill: readOverrides(drills.length > 0 ? parsed : withoutNodes),
     serial: parsed.has('serial'),
+    hasTests: labRun.mix.hasTests,
     runsTests: !parsed.has('no-tests'),
+    fromTests: isFromTests ? { namedFiles: testFiles } : undefined,
     readsCache: !parsed.has('no-cache'),
   };
 }
 
 function filesOf(
   parsed: ParsedArguments,
-  { lab, project, noteMisnamed }: LabCommandContext,
+  { lab, mix, project, noteMisnamed }: LabCommandContext,
   cwd: string,
 ): Pick<OptionsFromFlags, 'races' | 'drills'> {
   const root = project.requireRoot();
@@ -81,11 +61,14 @@ function filesOf(
       adviceFor: () => ' Nor is it a drill file (*.drill.exs).',
     }),
   );
+  const children = mix.childrenOf(root);
   const files =
-    positionals.length > 0 ? named : [...lab.findRaceFiles(root, noteMisnamed), ...lab.findDrillFiles(root)].map((file) => ({ file }));
-  if (files.length === 0)
+    positionals.length > 0
+      ? named
+      : [...lab.findRaceFiles(root, children, noteMisnamed), ...lab.findDrillFiles(root, children)].map((file) => ({ file }));
+  if (files.length === 0 && !parsed.has('from-tests'))
     throw new Failure(
-      `there are no race or drill files in ${positionals.join(', ') || 'test/netsplit'}. Show the bug first, and keep it with \`netsplit race --from-tests --save\` or \`netsplit drill --save\`.`,
+      `there are no race or drill files in ${positionals.join(', ') || 'test/netsplit'}. Show the bug first, and keep it with ${command('race', '--from-tests', '--save')} or ${command('drill', '--save')}. If a test shows it on two nodes, run ${command('verify', '--from-tests')}.`,
     );
   return { races: files.filter(({ file }) => file.endsWith('.race.exs')), drills: files.filter(({ file }) => file.endsWith('.drill.exs')) };
 }

@@ -1,5 +1,6 @@
 /** `netsplit verify --write`: keeps one entry for each fixed bug in the knowledge base. */
 import path from 'node:path';
+import { reproductionOptions } from '../../../core/lab/options';
 import { checksum } from '../../../core/text/checksum';
 import { editableRegion, knowledgeBasePaths, sectionsOf } from '../../../design/shared/learnings';
 import type { Check, Verdict, VerifyRun } from '../../../lab/verify/result';
@@ -10,7 +11,6 @@ import { flagsToArguments } from '../lab/next-command';
 import type { ParsedArguments } from '../options/arguments';
 import { shellQuote } from '../terminal/text';
 import { fixedChecks, investigationBody, shareableMarkdown } from './investigation';
-import { runFlags } from './options';
 
 const rootCausePlaceholder = '_To be completed: the runs show what failed, not why._';
 
@@ -30,7 +30,14 @@ export function withoutKnowledgeBase(run: VerifyRun, base: KnowledgeBase | undef
 /**
  * Records a verified fix in the knowledge base. A write error is returned rather than thrown, so that a long run still reports its verdict.
  */
-export function recordVerifiedFix(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: ParsedArguments): RecordOutcome {
+export function recordVerifiedFix(
+  run: VerifyRun,
+  judge: (run: VerifyRun) => Verdict,
+  base: KnowledgeBase,
+  parsed: ParsedArguments,
+): RecordOutcome {
+  // A ref such as HEAD will have moved by the time the entry is read.
+  const verdict = judge({ ...run, ref: run.commit.slice(0, 10) });
   if (verdict.verdict !== 'fixed') return { notRecorded: `Nothing was written to ${base.shown}: only a verified fix is recorded.` };
   try {
     writeEntry(run, verdict, base, parsed);
@@ -54,7 +61,7 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
     ?.trim()
     .split(/\n\s*\n/);
   const given = paragraphs?.map((text) => shareableMarkdown(text, run).trim().replace(/^[-+]/, '\\$&')).join('\n\n');
-  const flags = flagsToArguments(parsed, runFlags).map(shellQuote).join(' ');
+  const flags = flagsToArguments(parsed, reproductionOptions).map(shellQuote).join(' ');
   base.write({
     id: earlier?.id ?? prefix + run.commit.slice(0, 12),
     heading: `## Bug investigation: ${shareableMarkdown([...new Set(guards.values())].slice(0, 3).join('; '), run)}`,
@@ -63,7 +70,7 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
 }
 
 /** Drops the scenario from a drill's name, since timing decides which of its scenarios fail. */
-const titleOf = ({ kind, name }: Check): string => (kind === 'drill' ? name.replace(/ \([^()]*\)$/, '') : name);
+const titleOf = ({ kind, name, drill }: Check): string => (kind === 'drill' && drill ? drill.name : name);
 
 /**
  * Whether the files that the fix changes are identical at the `earlier` commit and at the commit of `--against`. If not, the same race or

@@ -1,17 +1,16 @@
 /** Turns the results of both versions into the verdict, the report, the record and the exit status. */
 import type { Verdict, VerifyRun } from '../../../lab/verify/result';
 import type { KnowledgeBase } from '../design/knowledge-base';
-import { createPathFormatter } from '../files/shown-paths';
 import type { LabCommandContext } from '../lab/command';
 import { hasResult } from '../lab/summary';
 import type { ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
-import { oneLine } from '../terminal/text';
 import { occurrencesOf, silencedFailures } from './findings';
 import { jsonVerify } from './json';
+import { openStateOf } from './open-state';
 import { isProductionUnchanged } from './production-code';
 import { recordVerifiedFix, withoutKnowledgeBase } from './record';
-import { formatVerdict, nextStep, reasonLines } from './text';
+import { verifyView } from './view';
 
 const exitStatusByVerdict: Readonly<Record<Verdict['verdict'], ExitStatus>> = { fixed: 0, 'not-fixed': 1, worse: 1, 'not-reproduced': 2 };
 
@@ -23,12 +22,18 @@ export async function reportVerdict(
   knowledgeBase?: KnowledgeBase,
 ): Promise<ExitStatus> {
   const root = labRun.project.requireRoot();
-  const ran = { ...withoutKnowledgeBase(results, knowledgeBase), isCodeUnchanged: await isProductionUnchanged(results) };
-  const verdict = labRun.lab.verdictOf(ran, await silencedFailures(ran, parsed, labRun, host.cwd));
-  const recording = knowledgeBase && recordVerifiedFix(ran, verdict, knowledgeBase, parsed);
+  const { twoNodes } = results.after;
+  const open = twoNodes && (await openStateOf(root, twoNodes, labRun, host.cwd, parsed.value('config')));
+  const ran = {
+    ...withoutKnowledgeBase(results, knowledgeBase),
+    isCodeUnchanged: await isProductionUnchanged(results),
+    ...(open && { open }),
+  };
+  const silenced = await silencedFailures(ran, parsed, labRun, host.cwd);
+  const judge = (run: VerifyRun) => labRun.lab.verdictOf(run, silenced);
+  const verdict = judge(ran);
+  const recording = knowledgeBase && recordVerifiedFix(ran, judge, knowledgeBase, parsed);
   const status = exitStatusByVerdict[verdict.verdict];
-  const isVerbose = parsed.has('verbose');
-  const next = oneLine(nextStep(ran, verdict, { parsed, host, root }, createPathFormatter(host.cwd, root)));
   const grave = verdict.reasons.filter(({ kind }) => kind !== 'accepted' && kind !== 'note');
   await labRun.report({
     root,
@@ -38,9 +43,7 @@ export async function reportVerdict(
     statesProblems: true,
     hasStopped: ran.stopped !== undefined,
     keepsFiles: ran.stopped === 'interrupted' && !ran.after.checks.some(hasResult),
-    ran: () => verdict.conclusion,
-    coverage: (shown) => reasonLines(verdict, isVerbose, shown),
-    pretty: (_report, shown, colours) => `${formatVerdict(ran, verdict, isVerbose, shown, colours)}${next}\n`,
+    view: (_, shown, ending) => verifyView(ran, verdict, shown, ending),
     json: (report, shown) => ({ ...jsonVerify(report, ran, verdict, shown), ...recording }),
   });
   if (recording?.notRecorded) host.note(recording.notRecorded);

@@ -8,9 +8,12 @@ export interface PromptFiles {
   read(place: EvidencePlace): Promise<string | undefined>;
 }
 
-/** How to repeat the run, for each rule of `drill --from-tests`. */
+const verifyFromTests = '`verify` with `fromTests` (`netsplit verify --from-tests`)';
+
+/** How to check a fix, for each rule of `drill --from-tests`. `verify` restarts no node during a test. */
 const twoNodesRuns: ReadonlyMap<string, string> = new Map([
-  ['drill-state-on-one-node', '`drill` with `fromTests` (`netsplit drill --from-tests`)'],
+  ['drill-state-on-one-node', verifyFromTests],
+  ['drill-crash-on-two-nodes', verifyFromTests],
   [
     'drill-state-lost-at-deploy',
     '`drill` with `fromTests` and `scenarios: ["rolling"]` (`netsplit drill --from-tests --scenario rolling`)',
@@ -50,7 +53,7 @@ function leadOf({ rule, isReproduced }: InvestigationSubject): string {
   if (!isReproduced) return '`check` reported this finding, which is not yet reproduced.';
   const rerun = twoNodesRuns.get(rule);
   if (!rerun) return 'A run showed this failure. If it has no race or drill file yet, write one.';
-  return `A test of the project showed this failure on two nodes, so it needs no race or drill file. Leave that test alone. \`verify\` runs tests on one node only: instead, run ${rerun} after the fix, and see that no test fails or is left out.`;
+  return `A test of the project showed this failure on two nodes, so it needs no race or drill file. Leave that test alone. Run ${rerun} after the fix, and see that no test fails or is left out.`;
 }
 
 async function excerptAt(place: EvidencePlace, files: PromptFiles): Promise<readonly string[]> {

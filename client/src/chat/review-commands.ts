@@ -1,8 +1,9 @@
 /** The commands that ask the assistant to review a change, one file or the review's list. They fill in the chat, and send nothing. */
-import { commands, Disposable, ProgressLocation, type TextDocument, Uri, window, workspace } from 'vscode';
+import { commands, Disposable, ProgressLocation, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type FileContext, type FileParams, fileContextRequest } from '../../../core/workspace/protocol';
 import { isRecord } from '../../webview/messages';
+import { askToSave, unsavedDocuments } from '../edits/before-reading';
 import { chooseFolder, pathWithin } from '../workspace/folders';
 import { offerPrompt } from './availability';
 import { changeFacts, type FindChange, fileFacts, listFacts } from './review-prompt';
@@ -15,7 +16,7 @@ export const registerAssistantReviews = (client: BaseLanguageClient, findChange:
     commands.registerCommand('netsplit.reviewFile', (file?: unknown) => reviewFile(client, file)),
     commands.registerCommand(reviewFilesCommand, async (...files: string[]) => {
       const uris = files.map((file) => Uri.parse(file, true));
-      if (await saveWhere((document) => uris.some((uri) => `${uri}` === `${document.uri}`)))
+      if (await saveWhere((file) => uris.some((uri) => `${uri}` === `${file}`)))
         await offerPrompt('review', listFacts(uris.map((uri) => workspace.asRelativePath(uri))));
     }),
   );
@@ -23,7 +24,7 @@ export const registerAssistantReviews = (client: BaseLanguageClient, findChange:
 /** `source` is the repository, if the command comes from the Source Control view. */
 async function reviewChange(source: unknown, findChange: FindChange | undefined): Promise<void> {
   const root = await folderToReview(isRecord(source) && source.rootUri instanceof Uri ? source.rootUri : undefined);
-  if (!root || !(await saveWhere(({ uri }) => pathWithin(root, uri) !== undefined))) return;
+  if (!root || !(await saveWhere((file) => pathWithin(root, file) !== undefined))) return;
   const isOnlyFolder = workspace.workspaceFolders?.every(({ uri }) => `${uri}` === `${root}`);
   const folder = isOnlyFolder ? undefined : root.fsPath;
   // A repository's configuration can make git run programs. Where Netsplit may not ask git, the assistant finds the change.
@@ -52,7 +53,7 @@ async function reviewFile(client: BaseLanguageClient, file: unknown): Promise<vo
   const document = given instanceof Uri ? (await window.showTextDocument(given)).document : window.activeTextEditor?.document;
   if (!document) return void window.showInformationMessage('Open the file to review first.');
   if (document.isUntitled) return void window.showWarningMessage('Save this file first: the assistant reads it from the disk.');
-  if (!(await saveWhere((each) => each === document))) return;
+  if (!(await saveWhere((each) => `${each}` === `${document.uri}`))) return;
   const { uri } = document;
   const params: FileParams = { uri: uri.toString() };
   const context = await window.withProgress({ location: ProgressLocation.Window, title: 'Netsplit: reading the project' }, () =>
@@ -70,12 +71,6 @@ async function reviewFile(client: BaseLanguageClient, file: unknown): Promise<vo
   await offerPrompt('review', facts);
 }
 
-/** Saves the edited files that will be reviewed. If one cannot be saved, says so and returns false. */
-async function saveWhere(isReviewed: (document: TextDocument) => boolean): Promise<boolean> {
-  for (const document of workspace.textDocuments.filter((each) => each.isDirty && !each.isUntitled && isReviewed(each))) {
-    if (await document.save()) continue;
-    void window.showWarningMessage(`Save ${workspace.asRelativePath(document.uri)} first: the assistant reads it from the disk.`);
-    return false;
-  }
-  return true;
-}
+/** Returns false if one of the files to review stays unsaved. */
+const saveWhere = (isReviewed: (file: Uri) => boolean): Promise<boolean> =>
+  askToSave('The assistant reads the saved files.', unsavedDocuments(isReviewed));

@@ -1,10 +1,12 @@
 /** Converts a diagnostic, a suspicion, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
+
 import type { Diagnostic, Uri } from 'vscode';
 import { callName } from '../../../core/lab/race-calls';
 import { errorsFirst } from '../../../core/picture/page';
 import type { Place } from '../../../core/picture/types';
+import type { StepView } from '../../../core/picture/view';
 import type { ShownDrill } from '../../webview/drill/messages';
-import type { ShownRace, Step } from '../../webview/race/messages';
+import type { ShownRace } from '../../webview/race/messages';
 import type { Suspicion } from '../suspicions/input';
 
 /** `uri` is that of the file or, with `path`, of the folder that `path` is relative to. `line` counts from 1. */
@@ -57,11 +59,11 @@ export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRac
   if (!failure) return [];
   const at = evidenceFactoryFor(root);
   const { rule, message, calls, steps, isRetry, store, differences, confirms = [], sameCause = [] } = failure;
-  const actorOf = ({ node, side }: Step) => (isTwoNodes ? `node ${node}` : callName(side, isRetry));
+  const actorOf = ({ node, side = 'a' }: StepView) => (isTwoNodes ? `node ${node}` : callName(side, isRetry));
   const evidence = [
     at(`[${rule}] ${message}`, failure),
     at(`${isTwoNodes ? 'Test on two nodes' : 'Race'}: ${scenario.name}`, scenario),
-    ...(isTwoNodes ? [] : (['a', 'b'] as const).map((side) => at(`${callName(side, isRetry)}: ${calls[side]}`))),
+    ...(isTwoNodes ? [] : (['a', 'b'] as const).map((side) => at(`${callName(side, isRetry)}: ${calls?.[side]}`))),
     ...(store ? [at(`Store: ${store.name}`, store.declared)] : []),
     ...steps.map((step, index) => at(`${index + 1}. ${step.isRestart ? '' : `${actorOf(step)}: `}${step.label}`, step)),
     ...differences.map((text) => at(text)),

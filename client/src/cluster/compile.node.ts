@@ -1,13 +1,14 @@
 /** Compiles a project in the user's shell, where direnv, mise and Nix have set their variables. */
 import path from 'node:path';
-import { CancellationError, type CancellationToken, env, type Uri, window, workspace } from 'vscode';
+import { CancellationError, type CancellationToken, env, type Uri, window } from 'vscode';
 import type { Variables } from '../../../core/lab/variables';
+import { saveBeforeTask } from '../edits/before-reading';
 import { consequence, isShellSupported, runInShell, type ShellJob, withoutShell } from './shell.node';
 import { firstOf } from './terminals';
 
 /** Returns the variables that the compiler had. They may hold secrets, so they must stay in memory. */
 export async function compile(root: Uri, scripts: string, token: CancellationToken, waitsFor: (what: string) => void): Promise<Variables> {
-  if (await shouldSave(token)) await workspace.saveAll();
+  if (!(await firstOf(token, saveBeforeTask('Save all files before compiling?')))) throw new CancellationError();
   waitsFor('your shell');
   const isSupported = await isShellSupported(token);
   if (!isSupported) {
@@ -19,19 +20,6 @@ export async function compile(root: Uri, scripts: string, token: CancellationTok
   const variables = (isSupported && (await compileIn('default'))) || (await compileIn('plain'));
   if (!variables) throw new CancellationError();
   return variables;
-}
-
-/** Follows the setting for tasks. */
-async function shouldSave(token: CancellationToken): Promise<boolean> {
-  const when = workspace.getConfiguration('task').get('saveBeforeRun');
-  if (when !== 'prompt') return when !== 'never';
-  if (!workspace.textDocuments.some(({ isDirty, isUntitled }) => isDirty && !isUntitled)) return false;
-  const choice = await firstOf(
-    token,
-    window.showInformationMessage('Save all files before compiling?', { modal: true }, 'Save', 'Don’t Save'),
-  );
-  if (!choice) throw new CancellationError();
-  return choice === 'Save';
 }
 
 function check(status: string, shell: ShellJob['shell']): void {

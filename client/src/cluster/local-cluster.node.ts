@@ -31,8 +31,17 @@ const vmStartMs = 60_000;
 /** After this time the next node starts anyway, because an application may wait for its peers while it boots. */
 const bootMs = 30_000;
 
-/** Runs its arguments, and keeps the terminal open after a failure. The trap leaves Ctrl+C to Erlang. */
-const keepOpen = `trap : INT; "$@" || { printf '\\nThe node stopped. Press Enter to close this terminal.'; read -r line; }`;
+/**
+ * Runs its arguments. After a failure it keeps the terminal open, but only as long as this process lives: after a reload nothing knows that
+ * shell. The first trap leaves Ctrl+C to Erlang.
+ */
+const keepOpen = [
+  'trap : INT; "$@" && exit',
+  `printf '\\nThe node stopped. Press Enter to close this terminal.'`,
+  `trap 'exit 0' USR1`,
+  `{ while kill -0 ${process.pid} 2>/dev/null; do sleep 1; done; kill -USR1 $$; } & read -r line`,
+  'kill $!',
+].join('; ');
 
 const envOf = ({ creationOptions }: Terminal): TerminalOptions['env'] => (creationOptions as TerminalOptions).env;
 const nodeTerminals = (): Terminal[] => window.terminals.filter((one) => envOf(one)?.NETSPLIT_LOCAL_NODE && !one.exitStatus);

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationError, type CancellationToken, env, type Terminal, Uri, window, workspace } from 'vscode';
 import type { Variables } from '../../../core/lab/variables';
+import { type AnswerLink, askUntil } from '../ui/question';
 import { knownShell } from './default-shell';
 import { openPipe } from './pipe.node';
 import { closing, firstOf } from './terminals';
@@ -89,20 +90,19 @@ async function typeCommand(
   token: CancellationToken,
 ): Promise<string | undefined> {
   /** Keeps waiting while it asks, because a Nix shell can take minutes to build. */
-  async function waitOrAsk(result: Promise<string>, ms: number, problem: string, ...answers: string[]): Promise<string | undefined> {
+  async function waitOrAsk(result: Promise<string>, ms: number, problem: (link: AnswerLink) => string): Promise<string | undefined> {
     const outcome = firstOf<string | undefined>(token, result, closed);
     if (await Promise.race([outcome.then(() => true), delay(ms, false)])) return outcome;
     terminal.show();
-    // An error stays in sight, whereas VS Code hides a warning after 12 seconds. Closing it does not end the wait.
-    const choice = window.showErrorMessage(`${problem} You can also start without your shell. ${consequence}`, ...answers, withoutShell);
-    return Promise.race([outcome, choice.then((answer) => answer ?? outcome)]);
+    return askUntil(outcome, (link) => `${problem(link)} Or choose ${link(withoutShell)}. ${consequence}`);
   }
 
-  const waiting = `Netsplit needs your shell’s prompt, to read its variables. If its terminal asks a question, answer it there. When the prompt is there, choose “${atPrompt}”.`;
-  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting, atPrompt);
+  const waiting = (link: AnswerLink) =>
+    `Netsplit needs your shell’s prompt, to read its variables. If its terminal asks a question, answer it there. When the prompt is there, choose ${link(atPrompt)}.`;
+  let outcome = await waitOrAsk(firstPrompt(terminal, closed), reportsPrompt() ? promptWaitMs : 0, waiting);
   if (outcome === atPrompt) {
     terminal.sendText(typed);
-    outcome = await waitOrAsk(report, slowShellMs, 'Your shell has not run the command yet. See its terminal.');
+    outcome = await waitOrAsk(report, slowShellMs, () => 'Your shell has not run the command yet. See its terminal.');
   }
   outcome ??= await firstOf(token, window.showErrorMessage(`Your shell exited before it ran the command. ${consequence}`, withoutShell));
   if (outcome === undefined) throw new CancellationError();

@@ -1,7 +1,9 @@
 /** Finds a project's `.netsplit.json`, or writes one to start from. */
 import { Uri, window, workspace } from 'vscode';
-import { exists } from '../workspace/folders';
-import { chooseProjectOrFolder } from '../workspace/projects';
+import { joinWithAnd } from '../../../core/text/words';
+import { createFile } from '../edits/apply';
+import { exists, pathWithin } from '../workspace/folders';
+import { chooseProjectOrFolder, labelOf, mixFileIn, workspaceProjects } from '../workspace/projects';
 
 export const configurationName = '.netsplit.json';
 
@@ -24,19 +26,38 @@ const initialConfiguration = `// Netsplit configuration for this folder and its 
 
 /** Opens the `.netsplit.json` that governs the project, and creates one if none does. */
 export async function createConfiguration(): Promise<void> {
-  const folder = await chooseConfigurationFolder('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
-  if (!folder) return;
-  const file = Uri.joinPath(folder, configurationName);
-  if (!(await exists(file))) await workspace.fs.writeFile(file, new TextEncoder().encode(initialConfiguration));
+  const chosen = await chooseConfiguration('Folder for .netsplit.json', 'Open a folder first. .netsplit.json is created there.');
+  if (!chosen) return;
+  const file = Uri.joinPath(chosen.folder, configurationName);
+  await createFile(file, initialConfiguration);
   await window.showTextDocument(file);
 }
 
-/** Returns the folder of the `.netsplit.json` that is in front or governs the chosen project. If there is none, returns the project's. */
-export async function chooseConfigurationFolder(placeHolder: string, why: string): Promise<Uri | undefined> {
+export interface ChosenConfiguration {
+  /** The folder of the `.netsplit.json`, which may not exist yet. */
+  readonly folder: Uri;
+  /** The folder that the user means: a project, which may share the file with others. */
+  readonly scope: Uri;
+}
+
+/** Chooses the `.netsplit.json` that is in front, or that governs the chosen project. */
+export async function chooseConfiguration(placeHolder: string, why: string): Promise<ChosenConfiguration | undefined> {
   const active = window.activeTextEditor?.document.uri;
-  if (active?.path.endsWith(`/${configurationName}`)) return Uri.joinPath(active, '..');
-  const root = await chooseProjectOrFolder(placeHolder, why);
-  return root && ((await nearestConfiguredFolder(root)) ?? root);
+  const inFront = active?.path.endsWith(`/${configurationName}`) ? Uri.joinPath(active, '..') : undefined;
+  const scope = inFront ?? (await chooseProjectOrFolder(placeHolder, why));
+  return scope && { scope, folder: inFront ?? (await nearestConfiguredFolder(scope)) ?? scope };
+}
+
+/** Asks before a change for the project in `folder` reaches the projects inside it that have no configuration of their own. */
+export async function confirmInnerProjects(folder: Uri): Promise<boolean> {
+  if (!(await exists(mixFileIn(folder)))) return true;
+  const inner = (await workspaceProjects()).filter((root) => pathWithin(folder, root));
+  const homes = await Promise.all(inner.map((root) => nearestConfiguredFolder(root)));
+  const sharing = inner.filter((_, index) => !homes[index] || !pathWithin(folder, homes[index])).map(labelOf);
+  if (sharing.length === 0) return true;
+  const question = `Change ${joinWithAnd(sharing.sort())} too?`;
+  const detail = `A project inside ${labelOf(folder)} shares its ${configurationName}, unless it has one of its own.`;
+  return (await window.showWarningMessage(question, { modal: true, detail }, 'Change All')) !== undefined;
 }
 
 /**

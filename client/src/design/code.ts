@@ -38,6 +38,7 @@ export async function previewGeneratedFiles(
   decision: Decision,
   memory: Memento,
   offer: TrialOffer,
+  answers: AbortSignal,
   root?: Uri,
 ): Promise<Outcome | undefined> {
   const folder = root ?? (await chooseProjectOrFolder('Folder for the files', 'Open a folder first. The files are created in it.'));
@@ -113,11 +114,12 @@ export async function previewGeneratedFiles(
     steps: remaining,
     checklist,
     files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),
-    saves: true,
+    saving: 'now',
+    answers,
     again: 'Create the files',
-    async onApplied() {
+    async onApplied(isSaved) {
       if (created.includes(first)) await memory.update(stateBeforeCodeKey(project, code), evaluation.currentState);
-      return finish(`Saved ${amount}.`);
+      return finish(`${isSaved ? 'Saved' : 'Applied'} ${amount}.`);
     },
   });
   return undefined;

@@ -13,6 +13,7 @@ import { createOutbox, isAcknowledgement } from '../../webview/delivery';
 import { isRecord, isToExtension, type Reopened, type ToExtension, type ToPage } from '../../webview/messages';
 import { showDrillCommand } from '../drill/presenter';
 import type { Lab } from '../lab/lab';
+import { onDidChangeFiles } from '../ui/freshness';
 import { showOutcome } from '../ui/outcome';
 import { copyToClipboard, loadPage } from '../ui/panels';
 import type { Outcome } from '../workspace/knowledge-base';
@@ -27,11 +28,16 @@ type PageKind = 'design' | 'simulator';
 
 const titles: Readonly<Record<PageKind, string>> = { design: 'CAP Design Wizard', simulator: 'Partition Simulator' };
 
+/** How long after an edit a visible page learns that its test is out of date. */
+const markDelayMs = 500;
+
 const viewType = (kind: PageKind): string => `netsplit.${kind}`;
 
 interface Page {
   readonly panel: WebviewPanel;
   isClosed: boolean;
+  /** Aborted, and replaced, when an answer changes. */
+  answers: AbortController;
   tell(message: ToPage): void;
 }
 
@@ -74,12 +80,13 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
   const { webview } = panel;
   const post = (message: ToPage) => void webview.postMessage(message);
   const outbox = createOutbox(post);
-  const page: Page = { panel, isClosed: false, tell: outbox.send };
+  const page: Page = { panel, isClosed: false, answers: new AbortController(), tell: outbox.send };
   const showTrials = async () => {
     const folder = root ?? (await onlyProject());
     const list = folder ? await trials.list(folder) : [];
     if (!page.isClosed) post({ type: 'trials', trials: list });
   };
+  let marking: ReturnType<typeof setTimeout> | undefined;
   let reading: Promise<ProjectFacts> | undefined;
   const showCode = async (id: string, answers: unknown) => {
     const code = await codeFor(readSituation(answers).situation, await (reading ?? projectOf(root)));
@@ -109,6 +116,10 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
     // Reread the project when the panel becomes active: the user may have changed it meanwhile.
     panel.onDidChangeViewState(() => void (kind === 'design' && panel.active && showProject())),
     trials.onDidChange(() => void (kind === 'design' && showTrials())),
+    onDidChangeFiles(() => {
+      clearTimeout(marking);
+      if (kind === 'design' && panel.visible) marking = setTimeout(showTrials, markDelayMs);
+    }),
     panel.onDidDispose(() => {
       page.isClosed = true;
       if (simulator === page) simulator = undefined;
@@ -140,6 +151,10 @@ async function handlePageMessage(
       case 'copy':
         await copyToClipboard(message.text);
         return undefined;
+      case 'answered':
+        page.answers.abort();
+        page.answers = new AbortController();
+        return undefined;
       case 'create-files': {
         const { situation } = readSituation(message.answers);
         const accept = (folder: Uri, path: string) => {
@@ -147,7 +162,10 @@ async function handlePageMessage(
           else page.panel.reveal();
           return trials.start(folder, path);
         };
-        return await previewGeneratedFiles(decide(situation), context.workspaceState, { add: trials.add, accept }, root);
+        const offer = { add: trials.add, accept };
+        return await previewGeneratedFiles(decide(situation), context.workspaceState, offer, page.answers.signal, root).finally(
+          () => page.isClosed || page.tell({ type: 'prepared' }),
+        );
       }
       case 'start-trial':
       case 'cancel-trial': {
@@ -155,12 +173,22 @@ async function handlePageMessage(
         if (folder) await trials[message.type === 'start-trial' ? 'start' : 'cancel'](folder, message.text);
         return undefined;
       }
+      case 'take-trial-step': {
+        const folder = root ?? (await onlyProject());
+        if (folder) await trials.takeStep(folder, message.text, String(message.button));
+        return undefined;
+      }
       case 'show-drill':
         return void (await commands.executeCommand(showDrillCommand, { id: message.text }));
       case 'show-output':
         return void (await commands.executeCommand('testing.showMostRecentOutput'));
-      case 'save':
-        return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root, message.origin);
+      case 'save': {
+        const update = (origin: string) => page.isClosed || page.tell({ type: 'origin', origin });
+        return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root, {
+          read: message.origin,
+          update,
+        });
+      }
       case 'open':
         openDesignPage(context, readSituation(message.answers).situation, root);
         return undefined;

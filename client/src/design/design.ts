@@ -10,7 +10,7 @@ import type { SavedChoice } from '../../../design/show/choice';
 import { reopen } from '../../../design/show/reopen';
 import { titleOf, withoutFiles } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
-import { applicationsIn, chooseApplication } from '../snippets/snippet-project';
+import { chooseApplication } from '../snippets/snippet-project';
 import { askBySearch, type PickItem, separator } from '../ui/quick-input';
 import { exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base';
@@ -52,7 +52,7 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
   const file = await knowledgeBaseOf(folder);
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
   if (verbatim === undefined)
-    return openDesignPage(context, decision.situation, root, { notice, saved: where, origin: originOf(file, situation) });
+    return openDesignPage(context, decision.situation, root, { notice, saved: where, origin: originOf(file, situation, choice) });
   const document = await workspace.openTextDocument(file);
   const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? verbatim.replace(/\n.*/s, ''))));
   await window.showTextDocument(document, { selection: line.range });
@@ -61,7 +61,7 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
 
 /** The root of an umbrella can hold no code, so this asks for one of its applications. Without one, it returns `root`. */
 async function applicationFor(root: Uri): Promise<Uri> {
-  const chosen = await chooseApplication(await applicationsIn(root, await projectOf(root, 'settings')));
+  const chosen = await chooseApplication((await projectOf(root)).applications ?? []);
   return chosen ? Uri.joinPath(root, chosen.folder) : root;
 }
 

@@ -2,19 +2,18 @@
 
 import { Range, Uri, workspace } from 'vscode';
 import type { PlanConflict, ProjectFacts } from '../../../design/code/types';
-import type { ProjectQuery } from '../../../design/show/planner';
 import type { ProposedConflict } from '../preview/conflicts';
 import { exists } from '../workspace/folders';
 import { mixFileIn, onlyProject } from '../workspace/projects';
 import { plan } from './analysis';
 
 /** Reads the facts of the Mix project at `root`, by default the workspace's only one. The facts are empty if there is none. */
-export async function projectOf(root?: Uri, scope: ProjectQuery['scope'] = 'whole'): Promise<ProjectFacts> {
+export async function projectOf(root?: Uri): Promise<ProjectFacts> {
   const found = root ?? (await onlyProject());
   const unsaved = new Map(
     workspace.textDocuments.flatMap((one) => (one.isDirty && !one.isUntitled ? [[`${one.uri}`, one.getText()]] : [])),
   );
-  const facts = found && (await plan('project', { uri: `${found}`, scope, unsaved }));
+  const facts = found && (await plan('project', `${found}`, unsaved));
   return (
     facts ?? { dependencies: [], files: new Map(), now: Date.now(), ...(found && (await exists(mixFileIn(found))) && { isUnread: true }) }
   );

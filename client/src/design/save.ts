@@ -1,11 +1,15 @@
 /** Saves a decision as a section of the knowledge base or as a separate decision record. */
-import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
+import { FileType, type Memento, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
+import { checksum } from '../../../core/text/checksum';
 import { changesFor } from '../../../design/code/changes';
 import type { Decision, Situation } from '../../../design/decide/types';
+import { upsert } from '../../../design/shared/learnings';
+import type { SavedChoice } from '../../../design/show/choice';
 import { decisionRecord } from '../../../design/show/document';
 import { reportOf, titleOf, withoutFiles } from '../../../design/show/report';
-import { planSaveOne } from '../../../design/show/saved';
-import { isSameText } from '../preview/changes';
+import { planSaveOne, savedDecisions } from '../../../design/show/saved';
+import { changeFiles } from '../edits/apply';
+import { isSameText } from '../edits/changes';
 import { askOne } from '../ui/quick-input';
 import { chooseFolder, exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../workspace/knowledge-base';
@@ -16,12 +20,34 @@ import { projectOf, textOf } from './project';
 /** Conventional folders for decision records. The first is the default. */
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
 
-/** Identifies a decision in a knowledge base, so that a page can remember which one it was opened from. */
-export const originOf = (file: Uri, situation: Situation): string =>
+/** Identifies a decision in a knowledge base, and what is stored for it, so that a page can remember what it has read. */
+export function originOf(file: Uri, situation: Situation, choice: SavedChoice | undefined): string {
+  return identityOf(file, situation) + checksum(JSON.stringify([situation, choice?.text]));
+}
+
+const identityOf = (file: Uri, situation: Situation): string =>
   JSON.stringify([`${file}`, situation.kind, situation.design, titleOf(situation)]);
 
+/** Returns the origin of what the knowledge base has for this decision, if anything. */
+function storedOrigin(file: Uri, text: string, situation: Situation): string | undefined {
+  const all = savedDecisions(text).flatMap(({ situations, choices }) => situations.map((one, at) => originOf(file, one, choices[at])));
+  return all.find((origin) => origin.startsWith(identityOf(file, situation)));
+}
+
+/** The saved decision that a page was opened from. */
+export interface PageOrigin {
+  readonly read: string | undefined;
+  /** Called when the page itself has saved that decision. */
+  update(origin: string): void;
+}
+
 /** Asks where the decision is to be saved, and writes it there; undefined when the user picks nothing. */
-export async function saveDecision(decision: Decision, memory: Memento, root?: Uri, origin?: string): Promise<Outcome | undefined> {
+export async function saveDecision(
+  decision: Decision,
+  memory: Memento,
+  root: Uri | undefined,
+  origin: PageOrigin,
+): Promise<Outcome | undefined> {
   const folder =
     (root && workspace.getWorkspaceFolder(root)) ??
     (await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.'));
@@ -41,15 +67,23 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
     { label: name(file), detail: 'A separate decision record (MADR).', value: file },
   ]);
   if (chosen !== base) return chosen && writeRecord(file, record.text);
-  const text = (await knowledgeBaseText(folder).catch(() => undefined)) ?? '';
+  const read = async () => (await knowledgeBaseText(folder).catch(() => undefined)) ?? '';
+  const text = await read();
+  const stored = storedOrigin(base, text, decision.situation);
+  const isReopened = origin.read?.startsWith(identityOf(base, decision.situation)) === true;
   const { section, replaced, changed } = (await plan('save', report, text, project)) ?? planSaveOne(report, text, withoutFiles(project));
   const differences = [
+    ...(isReopened && stored && stored !== origin.read ? ['The saved decision has changed since this page read it.'] : []),
     ...(replaced.length > 0 ? [`Saved: ${replaced.join(' ')}`, `New: ${report.selected.sentence}`] : []),
     ...(changed.length > 0 ? [['These answers change:', ...changed].join('\n')] : []),
   ];
-  if (differences.length > 0 && origin !== originOf(base, decision.situation) && !(await confirmReplace(base, differences)))
-    return undefined;
-  return writeSection(section, folder);
+  const isAsRead = isReopened && stored === origin.read;
+  if (differences.length > 0 && !isAsRead && !(await confirmReplace(base, differences))) return undefined;
+  if ((await read()) !== text) return { done: false, text: `${name(base)} changed in the meantime, so nothing was written. Try again.` };
+  const outcome = await writeSection(section, folder, { mayReplace: true });
+  const written = outcome?.done && isReopened && storedOrigin(base, upsert(text, section).text, decision.situation);
+  if (written) origin.update(written);
+  return outcome;
 }
 
 async function confirmReplace(file: Uri, differences: readonly string[]): Promise<boolean> {
@@ -73,18 +107,15 @@ async function decisionRecordUri({ uri }: WorkspaceFolder, fileName: string): Pr
 /** Creates the decision record. An existing record is edited but left unsaved, so that the user can review the change. */
 async function writeRecord(file: Uri, text: string): Promise<Outcome | undefined> {
   const shown = workspace.asRelativePath(file, false);
-  const edit = new WorkspaceEdit();
-  const isNew = !(await exists(file));
-  if (isNew) edit.createFile(file, { contents: new TextEncoder().encode(text) });
-  else {
-    const document = await workspace.openTextDocument(file);
-    const [saved = shown, next = ''] = [document.getText(), text].map((record) => /^# (.+)/m.exec(record)?.[1]);
+  const before = await textOf(file);
+  if (isSameText(before, text)) return { done: true, text: `The decision is already in ${shown}.`, file };
+  if (before !== undefined) {
+    const [saved = shown, next = ''] = [before, text].map((record) => /^# (.+)/m.exec(record)?.[1]);
     const differences =
       saved === next ? ['The saved record has the same option, but other answers or text.'] : [`Saved: ${saved}`, `New: ${next}`];
-    if (!isSameText(document.getText(), text) && !(await confirmReplace(file, differences))) return undefined;
-    edit.replace(file, new Range(document.positionAt(0), document.positionAt(document.getText().length)), text);
+    if (!(await confirmReplace(file, differences))) return undefined;
   }
-  if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not write ${shown}.` };
+  await changeFiles([{ uri: file, before, text }], { saving: 'later' });
   await window.showTextDocument(file, { preview: false });
-  return { done: true, text: isNew ? `Created ${shown}.` : `Updated ${shown}. Review the change and save it.` };
+  return { done: true, text: before === undefined ? `Created ${shown}.` : `Updated ${shown}. Review the change and save it.` };
 }

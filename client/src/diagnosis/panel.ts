@@ -1,5 +1,7 @@
 /** The single panel that shows a diagnosis or an investigation, and the handlers of its links and buttons. */
+
 import { commands, type ExtensionContext, Range, Uri, ViewColumn, window, workspace } from 'vscode';
+import { forEditor } from '../../../core/lab/advice';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { investigationSection } from '../../../doctor/investigation-markdown';
 import {
@@ -9,7 +11,6 @@ import {
   pageStateVersion,
   type ShownInvestigation,
 } from '../../webview/diagnosis/messages';
-import { rewordForEditor } from '../../webview/wording';
 import { showOutcome } from '../ui/outcome';
 import { openLine } from '../ui/panels';
 import { createResultPanel } from '../ui/result-panel';
@@ -27,9 +28,13 @@ export function createDiagnosisPanel(context: ExtensionContext): DiagnosisPanel 
     type: 'investigation',
     titleOf: ({ investigation }) => (investigation.diagnosis.source === 'symptom' ? 'Bug Investigation' : 'Cluster Diagnosis'),
     isShown: isShownInvestigation,
+    basisOf: ({ root, readAt = 0 }) => (root === undefined ? undefined : { roots: [Uri.parse(root, true)], at: readAt, kind: 'analysis' }),
     receive: async (message, shown, column) => (isDiagnosisRequest(message) ? handleRequest(message, shown, column) : undefined),
   });
-  return { show: (result, viewColumn = ViewColumn.Active) => panel.show({ ...result, format: pageStateVersion }, { viewColumn }) };
+  return {
+    show: (result, viewColumn = ViewColumn.Active) =>
+      panel.show({ ...result, format: pageStateVersion, readAt: Date.now() }, { viewColumn }),
+  };
 }
 
 async function handleRequest(request: DiagnosisRequest, shown: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
@@ -56,7 +61,7 @@ async function handleRequest(request: DiagnosisRequest, shown: ShownInvestigatio
       return saveInvestigation(shown, viewColumn);
     case 'open-markdown': {
       const { heading, body } = investigationSection(investigation);
-      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${rewordForEditor(body)}` });
+      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${forEditor(body)}` });
       await window.showTextDocument(document, { viewColumn });
     }
   }

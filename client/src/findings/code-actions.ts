@@ -20,6 +20,7 @@ import {
   type BaseLanguageClient,
   type CodeActionContext,
   CodeActionKind,
+  type CodeActionParams,
   CodeActionRequest,
   Command,
   CreateFile,
@@ -33,8 +34,9 @@ import { type BaselineParams, type ConflictData, caveatCommand, designCommand, r
 import { connectTitle } from '../../webview/preview/page';
 import { investigateActions } from '../chat/investigate';
 import { ruleOf } from '../chat/subjects';
-import type { FileChange } from '../preview/changes';
+import type { FileChange } from '../edits/changes';
 import { showPreview } from '../preview/preview';
+import { mixFolderAbove } from '../workspace/folders';
 import type { ConfirmedFinding, ConfirmedFindingFilter } from './confirmed';
 import { isDisabling, lightBulbEntries } from './light-bulb';
 
@@ -48,7 +50,7 @@ export const createCodeActionMiddleware =
       const sent = await client
         .sendRequest(CodeActionRequest.type, params, token)
         .catch((error: unknown) => client.handleFailedRequest(CodeActionRequest.type, token, error, null));
-      return (sent ?? []).filter(isAction);
+      return actionsAmong(sent, params);
     };
     /**
      * Fetches the quick fixes of a lint finding that a race confirmed. The race's diagnostic replaces that finding, so it must offer them.
@@ -94,7 +96,15 @@ const isFixForDiagnostic = (diagnostic: Diagnostic, action: SentAction): boolean
 /** False for an edit with placeholders that the user must fill in. */
 const isCompleteEdit = ({ title }: SentAction): boolean => !title.includes('(fill in)');
 
-export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
+type ActionRequest = CodeActionParams & BaselineParams;
+
+/** An action with its request, which a preview repeats to learn whether the action is still the same. */
+interface AskedAction extends SentAction {
+  readonly request?: ActionRequest;
+}
+
+export const actionsAmong = (answer: readonly (SentAction | Command)[] | null, request: ActionRequest): readonly AskedAction[] =>
+  (answer ?? []).flatMap((sent) => (Command.is(sent) ? [] : { ...sent, request }));
 
 export const isFixOf = (rule: string, action: SentAction): boolean =>
   action.edit !== undefined && !isDisabling(action) && (action.diagnostics ?? []).some(({ code }) => code === rule);
@@ -103,6 +113,8 @@ export const caveatOf = ({ command }: SentAction): string | undefined =>
   command?.command === caveatCommand ? command.arguments?.[0] : undefined;
 
 const conflictDataOf = ({ data }: SentAction): ConflictData | undefined => data;
+
+export const notRunningMessage = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
 const previewCommand = '_netsplit.previewEdit';
 
@@ -114,7 +126,7 @@ export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Prom
 }
 
 export function registerActionPreview(client: BaseLanguageClient): Disposable {
-  return commands.registerCommand(previewCommand, async (sent: SentAction) => {
+  return commands.registerCommand(previewCommand, async (sent: AskedAction) => {
     const documentChanges = (sent.edit?.documentChanges ?? []).filter(TextDocumentEdit.is);
     const created = (sent.edit?.documentChanges ?? []).filter(CreateFile.is).map(({ uri }) => uri);
     const files = await Promise.all(
@@ -124,27 +136,52 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       return void window.showErrorMessage('The fix was not applied: the file has changed.');
     const rank = ({ uri, edits }: FileChange) =>
       edits?.[0] instanceof SnippetTextEdit ? 0 : `${uri}` === `${window.activeTextEditor?.document.uri}` ? 1 : 2;
-    const caveat = caveatOf(sent);
+    let latest = sent;
     const { conflicts = [], race } = conflictDataOf(sent) ?? {};
     const convert = client.protocol2CodeConverter;
+    const project = files[0] && (await mixFolderAbove(files[0].uri).catch(() => undefined))?.toString();
     await showPreview({
+      project,
       title: sent.title,
       conflicts: conflicts.map(({ message, place }) => ({ message, uri: convert.asUri(place.uri), range: convert.asRange(place.range) })),
       ...(race && { writeRace: () => commands.executeCommand(reproduceCommand, race) }),
-      caveats: caveat ? [caveat] : [],
+      caveats: caveatsOf(sent),
       files: files.sort((a, b) => rank(a) - rank(b)),
       // A later save of only one file would leave half of the edit on disk. Tab stops must be filled in first.
-      saves: files.length > 1 && !documentChanges.some(hasSnippets),
+      saving: files.length > 1 && !documentChanges.some(hasSnippets) ? 'now' : 'later',
       again: `“${sent.title}”`,
-      onApplied: async () => void (caveat?.includes('decide --kind cluster') && offerDiscovery()),
+      async recheck() {
+        const same = await askAgain(client, sent);
+        latest = same ?? latest;
+        return same && caveatsOf(same);
+      },
+      onApplied: async () => void (latest.command?.arguments?.[1]?.needsDiscovery && offerDiscovery(project)),
     });
   });
 }
 
+const caveatsOf = (action: SentAction): readonly string[] => [caveatOf(action) ?? []].flat();
+
+/** Returns the action as the server offers it now, if it has the same edits and conflicts. Throws if the server does not answer. */
+async function askAgain(client: BaseLanguageClient, action: AskedAction): Promise<SentAction | undefined> {
+  const { request } = action;
+  if (!request) return action;
+  // The server answers only for an open document, and the user may have closed its tab.
+  await workspace.openTextDocument(client.protocol2CodeConverter.asUri(request.textDocument.uri));
+  const again: ActionRequest = { ...request, waitsForProject: true };
+  const answer = await client.sendRequest(CodeActionRequest.type, again).catch(() => {
+    throw new Error(`Nothing was applied. ${notRunningMessage}`);
+  });
+  // A document has another version after it was closed.
+  const keyOf = (one: SentAction) =>
+    JSON.stringify([one.title, one.edit?.documentChanges, conflictDataOf(one)?.conflicts], (key, value) => (key === 'version' ? 0 : value));
+  return actionsAmong(answer, request).find((one) => keyOf(one) === keyOf(action));
+}
+
 /** The preview closes with its link to this step. */
-async function offerDiscovery(): Promise<void> {
+async function offerDiscovery(project: string | undefined): Promise<void> {
   if (await window.showInformationMessage('Nothing connects the nodes yet, so each still runs alone.', connectTitle))
-    await commands.executeCommand(designCommand, { answers: { kind: 'cluster' } });
+    await commands.executeCommand(designCommand, { answers: { kind: 'cluster' }, project });
 }
 
 async function newFileOf(client: BaseLanguageClient, { textDocument, edits }: TextDocumentEdit): Promise<FileChange> {

@@ -1,6 +1,7 @@
-/** Hides the diagnostic of a lint finding while a race's diagnostic confirms it, so that the bug is reported once. */
-import { type Diagnostic, type DiagnosticCollection, languages, type Range, type Uri } from 'vscode';
+/** Hides the diagnostic of a lint finding while a race's diagnostic confirms it, so that the bug is reported once, and those of a deleted file. */
+import { type Diagnostic, type DiagnosticCollection, languages, type Range, type Uri, workspace } from 'vscode';
 import { DiagnosticCollectionSource, type LanguageClientOptions } from 'vscode-languageclient';
+import { isDeleted, onDidChangeFiles } from '../ui/freshness';
 
 export interface ConfirmedFinding {
   readonly rule: string;
@@ -41,11 +42,16 @@ export function createConfirmedFindingFilter(): ConfirmedFindingFilter {
    * Wraps the collection of pulled diagnostics. Implements only what the client library calls: single-file `set`, `delete` and `dispose`.
    */
   function filtered(collection: DiagnosticCollection): DiagnosticCollection {
-    publish = (uri) =>
-      collection.set(
-        uri,
-        reported.get(uri.toString())?.filter((diagnostic) => !isHidden(uri, diagnostic)),
-      );
+    // The server still lints a deleted file while its tab is open.
+    const deleted = new Set<string>();
+    publish = (uri) => {
+      const all = reported.get(`${uri}`);
+      deleted[all && isDeleted(uri) ? 'add' : 'delete'](`${uri}`);
+      collection.set(uri, deleted.has(`${uri}`) ? undefined : all?.filter((diagnostic) => !isHidden(uri, diagnostic)));
+    };
+    const following = onDidChangeFiles(() => {
+      for (const { uri } of workspace.textDocuments) if (reported.has(`${uri}`) && isDeleted(uri) !== deleted.has(`${uri}`)) publish(uri);
+    });
     const used = {
       set(uri: Uri, diagnostics: readonly Diagnostic[]) {
         if (diagnostics.length > 0) reported.set(uri.toString(), diagnostics);
@@ -54,6 +60,7 @@ export function createConfirmedFindingFilter(): ConfirmedFindingFilter {
       },
       delete: (uri: Uri) => used.set(uri, []),
       dispose() {
+        following.dispose();
         reported.clear();
         publish = () => {};
         collection.dispose();

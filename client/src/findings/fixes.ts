@@ -1,5 +1,5 @@
 /** The commands that apply all safe fixes in a file, or the fix of one finding. */
-import { commands, type Disposable, type TextDocument, type Uri, type ViewColumn, window, workspace } from 'vscode';
+import { commands, type Disposable, type TextDocument, type Uri, type ViewColumn, window } from 'vscode';
 import {
   type BaseLanguageClient,
   type CodeAction,
@@ -10,10 +10,10 @@ import {
   Range,
 } from 'vscode-languageclient';
 import type { BaselineParams, FixArguments } from '../../../core/workspace/protocol';
-import { asCodeAction, caveatOf, isAction, isFixOf } from './code-actions';
+import { applyUnsaved } from '../edits/apply';
+import { actionsAmong, asCodeAction, caveatOf, isFixOf, notRunningMessage } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
-const notRunningMessage = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
 /** Registers *Apply All Safe Fixes*. It always shows a notification, because the fixes may be off screen. */
 export function registerFixAll(client: BaseLanguageClient): Disposable {
@@ -108,20 +108,15 @@ async function actionsAt(
   kind: string,
   scope?: BaselineParams,
 ): Promise<readonly CodeAction[]> {
-  const actions = await client.sendRequest(CodeActionRequest.type, {
-    textDocument: { uri },
-    range,
-    context: { diagnostics: [], only: [kind] },
-    ...scope,
-  });
-  return (actions ?? []).filter(isAction);
+  const request = { textDocument: { uri }, range, context: { diagnostics: [], only: [kind] }, ...scope };
+  return actionsAmong(await client.sendRequest(CodeActionRequest.type, request), request);
 }
 
 /** Returns false if the action has an edit that was neither made nor previewed. */
 async function applyCodeAction(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
   if (action.edit && !client.validateWorkspaceEdit(action.edit)) return false;
   const { edit, command } = await asCodeAction(client, action);
-  if (edit && !(await workspace.applyEdit(edit))) return false;
+  if (edit && !(await applyUnsaved(edit))) return false;
   if (command) await commands.executeCommand(command.command, ...(command.arguments ?? []));
   return true;
 }

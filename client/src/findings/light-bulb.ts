@@ -10,7 +10,8 @@ const maxEntries = 5;
 /** A race's failure has two entries from its own provider, and counts as one finding with those that it confirms. */
 const race = { key: 'race', entries: 2 };
 
-export const isDisabling = ({ title }: CodeAction): boolean => /^Disable [\w-]+(?:(?:,| and) [\w-]+)* for this /.test(title);
+export const isDisabling = ({ title }: CodeAction): boolean =>
+  /^Disable [\w-]+(?:(?:,| and) [\w-]+)* for (?:this|the whole folder) /.test(title);
 
 const isEdit = ({ edit }: CodeAction): boolean => Boolean(edit?.documentChanges?.length);
 

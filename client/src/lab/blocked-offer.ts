@@ -1,4 +1,4 @@
-/** What the notification after a run says of the accesses that the fence blocked, and what its buttons would add to the settings. */
+/** What the page and the notification after a run say of the accesses that the fence blocked, and what its buttons would add to the settings. */
 import { joinWithAnd } from '../../../core/text/words';
 import type { Blocked } from './cli';
 

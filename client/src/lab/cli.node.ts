@@ -2,12 +2,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';
-import { withOwnNodeOptions } from '../../../core/lab/variables';
-import { withEditorWording } from '../../webview/wording';
+import { frontEndName, withOwnNodeOptions } from '../../../core/lab/variables';
 import { refsIn } from '../drill/refs.node';
 import { parseExploreList } from '../drill/survey';
-import type { Invocation, LabCli, LabEvent, Report, ScenarioResult } from './cli';
-import { rewordEventForEditor } from './events';
+import type { Invocation, LabCli, LabEvent } from './cli';
 import type { LabShell } from './shell.node';
 import { exploreFlag } from './tools';
 
@@ -29,7 +27,11 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext, 
   ): Promise<string> {
     const child = spawn(process.execPath, [program, tool, ...args, '--format', format], {
       cwd,
-      env: { ...withOwnNodeOptions({ ...(shell ?? process.env), ...env }, process.env), ELECTRON_RUN_AS_NODE: '1' },
+      env: {
+        ...withOwnNodeOptions({ ...(shell ?? process.env), ...env }, process.env),
+        ELECTRON_RUN_AS_NODE: '1',
+        [frontEndName]: 'editor',
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let errors = '';
@@ -55,23 +57,30 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext, 
     async run(invocation, onEvent, token) {
       let hasEnded = false;
       const onLine = (line: string): void => {
-        const event: Parameters<typeof onEvent>[0] = rewordEventForEditor(eventOf(line), invocation);
+        const event = eventOf(line);
         hasEnded ||= event.type === 'report' || event.type === 'error';
         onEvent(event);
       };
       const message = await start(invocation, 'events', onLine, token);
-      if (!hasEnded) onEvent(rewordEventForEditor({ type: 'error', message }, invocation));
+      if (!hasEnded) onEvent({ type: 'error', message });
     },
-    async writeBaseline(cwd, file, token) {
+    async writeBaseline(cwd, folder, file, token) {
+      // The report is printed only after the baseline has been written.
+      let hasReport = false;
       // Use `--jobs=1`, because the extension does not ship the bundle for parser threads.
       const notes = await start(
-        { tool: 'check', cwd, args: ['--no-cache', '--jobs=1', `--write-baseline=${file}`], env: {} },
+        { tool: 'check', cwd, args: ['--no-cache', '--jobs=1', `--write-baseline=${file}`, `./${folder}`], env: {} },
         'json',
-        () => {},
+        () => (hasReport = true),
         token,
       );
-      const [written] = /[\d,]+ findings? written to .*/.exec(notes) ?? [];
-      return { done: written !== undefined, text: (written ?? notes).replaceAll('`', '') };
+      return {
+        done: hasReport,
+        text: notes
+          .replace(/^netsplit: /gm, '')
+          .replaceAll('`', '')
+          .replaceAll('\n', ' '),
+      };
     },
     async survey(invocation, token) {
       const lines: string[] = [];
@@ -79,13 +88,13 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext, 
       const errors = await start({ ...invocation, args }, 'json', (line) => lines.push(line), token);
       const survey = parseExploreList(lines.join('\n'));
       // Strip the build output that precedes the error on stderr.
-      return survey ? withEditorWording(survey, 'drill') : { error: errors.replace(/^.*^netsplit: /ms, '') };
+      return survey ?? { error: errors.replace(/^.*^netsplit: /ms, '') };
     },
   };
 }
 
 /** Parses a line of CLI output. Other text becomes a `message` event: an argument from the settings, such as `--help`, can produce some. */
-function eventOf<Result extends ScenarioResult, Whole extends Report>(line: string): LabEvent<Result, Whole> {
+function eventOf(line: string): LabEvent {
   try {
     const event = JSON.parse(line);
     return typeof event.type === 'string' ? event : { type: 'message', text: line };

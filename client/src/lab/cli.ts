@@ -1,10 +1,15 @@
 /**
- * Types for the `--format events` output common to `netsplit race` and `netsplit drill`, and the interface for running the CLI. See
- * docs/lab/json.md.
+ * The events of a lab command, and the interface for running it. They are those of docs/lab/json.md, but for VS Code the results and the
+ * report come as views.
  */
+
 import type { CancellationToken, Uri } from 'vscode';
+import type { RunProgress } from '../../../core/lab/progress';
 import type { Variables } from '../../../core/lab/variables';
 import type { Place } from '../../../core/picture/types';
+import type { ResultView, RunView } from '../../../core/picture/view';
+import type { LabFile } from '../../../core/workspace/protocol';
+import type { Fix } from '../../webview/race/messages';
 import type { ExploreList } from '../drill/survey';
 import type { ToolName } from './tools';
 
@@ -12,19 +17,6 @@ import type { ToolName } from './tools';
 export interface Scenario extends Partial<Place> {
   readonly id: string;
   readonly name: string;
-}
-
-export interface Failure extends Place {
-  readonly rule: string;
-  /** A failure of severity `info` does not fail its scenario. */
-  readonly severity?: string;
-  readonly message: string;
-}
-
-export interface ScenarioResult extends Scenario {
-  /** `info`: a race reproduced a failure, but only of that severity. */
-  readonly status: 'passed' | 'survived' | 'info' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
-  readonly failures: readonly Failure[];
 }
 
 /** Lines and columns count from 1. */
@@ -40,19 +32,16 @@ export interface Finding {
 }
 
 export interface Report {
-  readonly findings: readonly Finding[];
+  readonly view: RunView;
+  /** With `--diff`, a finding that was tried has its fix. */
+  readonly findings: readonly (Finding & Partial<Record<'race' | 'twoNodes', { readonly fix?: Fix }>>)[];
   readonly stopped?: string;
   /** Set if the time budget ended the run: how far it got, and how to run the rest. */
   readonly unfinished?: { readonly coverage: string; readonly next: string };
   /** The reasons why the run is inconclusive. */
   readonly problems?: readonly string[];
-}
-
-export interface Progress extends Readonly<Record<'finished' | 'total' | 'remainingMs', number>> {
-  /** The drill's current activity. */
-  readonly text?: string;
-  /** The current test, when the tests run on two nodes. */
-  readonly test?: string;
+  /** The file that would keep a drill that has none. */
+  readonly drillFile?: LabFile;
 }
 
 /** An access that the fence blocked, with the value of the flag that would allow it. `from` is the line that made it. */
@@ -63,16 +52,17 @@ export interface Blocked {
   readonly from?: string;
 }
 
-export type LabEvent<Result extends ScenarioResult, Whole extends Report> =
-  | { readonly type: 'message'; readonly text: string }
+export type LabEvent =
+  /** The first message announces what will run. */
+  | { readonly type: 'message'; readonly text: string; readonly isAnnouncement?: true }
   | ({ readonly type: 'blocked' | 'refused' } & Blocked)
   | { readonly type: 'planned'; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly id: string }
-  | ({ readonly type: 'progress' } & Progress)
+  | RunProgress
   /** One scenario of a drill that goes on. */
   | { readonly type: 'result'; readonly id: string; readonly status: string; readonly text: string; readonly notes: readonly string[] }
-  | { readonly type: 'finished'; readonly scenario: Result }
-  | ({ readonly type: 'report' } & Whole)
+  | { readonly type: 'finished'; readonly scenario: ResultView }
+  | ({ readonly type: 'report' } & Report)
   | { readonly type: 'error'; readonly message: string };
 
 export interface Invocation {
@@ -94,15 +84,16 @@ export interface LabCli {
   /** The environment of the user's shell in `root`. Throws a `CancellationError` if the user cancels. */
   environment(root: Uri, token: CancellationToken): Promise<Variables>;
   /** Resolves when the process has ended. The last event is always a `report` or an `error`. */
-  run<Result extends ScenarioResult, Whole extends Report>(
-    invocation: Invocation,
-    onEvent: (event: LabEvent<Result, Whole>) => void,
-    token: CancellationToken,
-  ): Promise<void>;
+  run(invocation: Invocation, onEvent: (event: LabEvent) => void, token: CancellationToken): Promise<void>;
   /** Lists the functions that an exploring drill would call. Compiles the project, but calls none of them. */
   survey(invocation: Invocation, token: CancellationToken): Promise<ExploreList | { readonly error: string }>;
-  /** Writes the findings of `check` in `cwd` to the baseline `file`. `text` is a message with their count, or the error. */
-  writeBaseline(cwd: string, file: string, token: CancellationToken): Promise<{ readonly done: boolean; readonly text: string }>;
+  /** Writes the findings of `check` in `folder` to the baseline `file`, and keeps its other entries. Both are relative to `cwd`. `text` is a message with their count, or the error. */
+  writeBaseline(
+    cwd: string,
+    folder: string,
+    file: string,
+    token: CancellationToken,
+  ): Promise<{ readonly done: boolean; readonly text: string }>;
   /** Lists up to 500 branches and tags of the repository that contains the folder, newest first. */
   refsIn(folder: string): Promise<readonly { readonly name: string; readonly subject: string }[]>;
 }

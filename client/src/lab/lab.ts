@@ -1,26 +1,28 @@
 /**
  * The entry point of this folder: registers races and drills in the Testing view, and their commands. The CLI runs them in a child process.
  */
-import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, type Uri, window } from 'vscode';
+import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, Uri, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
+import { hasTodo } from '../../../core/drafts/placeholders';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
 import type { ShownRace } from '../../webview/race/messages';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
-import { createTwoNodesPresenter, showTwoNodesCommand } from '../drill/two-nodes';
 import type { ConfirmedFindingFilter } from '../findings/confirmed';
 import { findFixAction, registerFixes } from '../race/fix';
-import { createRacePresenter, showRaceCommand } from '../race/presenter';
+import { createRacePanel } from '../race/panel';
+import { createRacePresenter, showRaceCommand, showTwoNodesCommand } from '../race/presenter';
 import { registerVerify } from '../verify/verify';
+import { pathWithin } from '../workspace/folders';
 import { chooseAmong } from '../workspace/projects';
 import { labChoices } from './choices';
 import type { LabCli } from './cli';
-import { canRun, refusalOf } from './consent';
+import { agreesToRun, canRun, refusalOf } from './consent';
 import { verifyCommand } from './panel';
 import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
-import { createRunScheduler, type RunOptions, type RunWatcher } from './runs';
+import { createRunScheduler, type RunOptions } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
 import { type RunKind, runFileCommand, runKinds, type ToolName, toolNames, tools } from './tools';
@@ -39,7 +41,7 @@ const showResultCommandFor = (tool: ToolName): Command => ({
 
 export interface Lab extends Disposable {
   /** Runs a drill file as the Testing view does, or tells the user why it cannot. */
-  runDrillFile(file: Uri, watcher?: RunWatcher): Promise<void>;
+  runDrillFile(file: Uri, options: RunOptions): Promise<void>;
 }
 
 export function registerLab(
@@ -103,7 +105,7 @@ function registerRuns(
   const settledItemWith = (id: string) => tree.settled().then(() => itemWith(id));
   const drills = createDrillPresenter(context, client, runAgain('drill'));
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
-  const races = createRacePresenter(context, runAgain('race'));
+  const races = createRacePanel(context, ({ item, scenario }) => runAgain('race')(item, scenario.name));
   const raceSquiggles = createSquiggles<ShownRace>('race', {
     commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFixAction]), showResultCommandFor('race')],
     confirmed,
@@ -115,8 +117,8 @@ function registerRuns(
     ],
   });
   const runners: Readonly<Record<RunKind, Runner>> = {
-    twoNodes: createRunner(createTwoNodesPresenter(races), storeSquiggles, cli, tree, confirmCalls),
-    race: createRunner(races, raceSquiggles, cli, tree, confirmCalls),
+    twoNodes: createRunner(createRacePresenter('twoNodes', races), storeSquiggles, cli, tree, confirmCalls),
+    race: createRunner(createRacePresenter('race', races), raceSquiggles, cli, tree, confirmCalls),
     drill: createRunner(drills, createSquiggles('drill', { commandsOf: () => [showResultCommandFor('drill')] }), cli, tree, confirmCalls),
   };
   const { runChosen, inTurn } = createRunScheduler({ context, cli, controller, tree, runners });
@@ -152,7 +154,7 @@ function registerRuns(
     if (tool === 'drill' && files.length > 0) return files;
     const id = builtInItemId(kind, chosen.root);
     if (!itemWith(id)) {
-      // The obstacle comes from a text search, which misses computed configuration, so let the user override it.
+      // The files do not show computed configuration, so let the user override it.
       const why = `Judging by its files, ${chosen.label} ${chosen.description}. ${tools[tool].instead}`;
       if (!(await window.showWarningMessage(why, 'Run Anyway'))) return undefined;
       await tree.offer(id);
@@ -162,16 +164,22 @@ function registerRuns(
   }
 
   async function drillFinding(file: ReproduceArguments): Promise<void> {
+    // The question comes first, so that *Cancel* leaves no file behind.
+    const uri = Uri.parse(file.uri, true);
+    await tree.settled();
+    const around = tree.mixProjects().filter(({ root }) => pathWithin(root, uri) !== undefined);
+    const project = hasTodo(file.text) || refusalOf(cli) ? undefined : await chooseAmong(around, uri);
+    if (project && !(await agreesToRun(context, cli, 'drill', project.root))) return;
     const saved = await saveForFinding(file);
     if (!saved) return;
     if (saved.hasPlaceholder) return void window.showInformationMessage('Replace each TODO, then run the drill with the button beside it.');
     await runFile(saved.uri);
   }
 
-  function runFile(file: Uri, watcher?: RunWatcher): Promise<void> {
+  function runFile(file: Uri, options: RunOptions = {}): Promise<void> {
     const tool = file.path.endsWith('.race.exs') ? 'race' : 'drill';
     const why = `The ${tool} file is not in a Mix project of this workspace. If it still exists, open its project’s folder to run it.`;
-    return runFound(tool, `file ${file}`, why, watcher ? { watcher } : {});
+    return runFound(tool, `file ${file}`, why, options);
   }
 
   const parts = [

@@ -1,11 +1,10 @@
 /** Determines from a project's files why a built-in test item, such as "Drill the application", cannot run. */
+import type { ScriptOutline } from '../../../core/workspace/protocol';
 import type { BuiltInItem } from './tools';
 
 export interface ProjectFileFacts {
-  /** The contents of the project's `mix.exs` files, including those of umbrella children. */
-  readonly manifests: readonly string[];
-  /** The contents of the files in `config`. */
-  readonly configuration: readonly string[];
+  /** The project's `mix.exs` and config files, including those of umbrella children. Undefined for a file that is not read. */
+  readonly scripts: readonly (ScriptOutline | undefined)[];
   readonly hasTests: boolean;
   readonly isInRepository: boolean;
 }
@@ -16,13 +15,11 @@ export interface ProjectFileFacts {
  */
 export type Obstacles = Readonly<Record<BuiltInItem['kind'], string | undefined>>;
 
-const joinWithoutComments = (texts: readonly string[]): string => texts.join('\n').replace(/(?:^|[ \t])#(?!\{).*/gm, '');
-
-export function obstaclesOf({ manifests, configuration, hasTests, isInRepository }: ProjectFileFacts): Obstacles {
-  const mix = joinWithoutComments(manifests);
-  const application = /\bmod:|:mod\b/.test(mix) ? undefined : 'starts no application: its mix.exs has no “mod:”';
+export function obstaclesOf({ scripts, hasTests, isInRepository }: ProjectFileFacts): Obstacles {
+  const mayStart = scripts.some((script) => script?.startsApplication ?? true);
+  const application = mayStart ? undefined : 'starts no application: its mix.exs has no “mod:”';
   return {
-    tests: repoObstacle(mix, joinWithoutComments(configuration)) ?? (hasTests ? undefined : 'has no tests'),
+    tests: repoObstacle(scripts) ?? (hasTests ? undefined : 'has no tests'),
     twoNodes: application ?? (hasTests ? undefined : 'has no tests'),
     application,
     explore: application,
@@ -30,8 +27,10 @@ export function obstaclesOf({ manifests, configuration, hasTests, isInRepository
   };
 }
 
-function repoObstacle(mix: string, configuration: string): string | undefined {
-  if (!/\becto_repos\b(?![:,]\s*\[\s*\])|Repo\b/.test(`${mix}\n${configuration}`)) return 'configures no Ecto Repo';
-  const isUnsupported = /:(?:myxql|tds|ash_mysql)\b/.test(mix) && !/:(?:postgrex|ecto_sqlite3|ash_postgres|ash_sqlite)\b/.test(mix);
+function repoObstacle(scripts: ProjectFileFacts['scripts']): string | undefined {
+  if (!scripts.every((script) => script !== undefined)) return undefined;
+  if (!scripts.some(({ namesRepo }) => namesRepo)) return 'configures no Ecto Repo';
+  const uses = (...names: string[]) => scripts.some(({ dependencies }) => dependencies.some((name) => names.includes(name)));
+  const isUnsupported = uses('myxql', 'tds', 'ash_mysql') && !uses('postgrex', 'ecto_sqlite3', 'ash_postgres', 'ash_sqlite');
   return isUnsupported ? 'has no Repo on PostgreSQL or SQLite' : undefined;
 }

@@ -1,6 +1,7 @@
 /** The panel of a race or a drill, which opens beside the code. */
-import { type CancellationTokenSource, type ExtensionContext, ViewColumn, window } from 'vscode';
+import { type CancellationTokenSource, type ExtensionContext, Uri, ViewColumn, window } from 'vscode';
 import type { EarlyLine, RunStatus } from '../../webview/messages';
+import type { StepHost } from '../ui/next-step';
 import { createResultPanel, type OnVerdictRequest, type ResultPage, type ResultPanel } from '../ui/result-panel';
 import type { ToolName } from './tools';
 
@@ -9,11 +10,13 @@ export const verifyCommand = 'netsplit.verify';
 /** Shows a run's progress in the panel. If `tab` is given, reveals the panel immediately; a newly opened panel gets `tab` as its title. */
 export type TrackRun = (run: {
   readonly name: string;
+  /** The folders of its projects. */
+  readonly roots: readonly Uri[];
   readonly tab: string | undefined;
   readonly cancellation: CancellationTokenSource;
 }) => TrackedRun;
 
-interface TrackedRun {
+interface TrackedRun extends StepHost {
   report(progress: string, early?: readonly EarlyLine[]): void;
   /** Ends the run. Shows `summary`, unless the run has already updated the result on the page. */
   end(summary?: string): void;
@@ -29,7 +32,7 @@ export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
   readonly track: TrackRun;
 }
 
-export function createRunPanel<Shown extends { readonly outdated?: string }>(
+export function createRunPanel<Shown extends { readonly root: string; readonly item: string; readonly ranAt?: number }>(
   context: ExtensionContext,
   {
     tool,
@@ -45,13 +48,15 @@ export function createRunPanel<Shown extends { readonly outdated?: string }>(
     kind: tool,
     type: tool,
     titleOf: title,
-    restored: (shown) => ({ ...shown, outdated: 'It ran before the window was reloaded, and the code may have changed since.' }),
+    // A saved history has no item.
+    basisOf: ({ root, item, ranAt = 0 }) => (item === '' ? undefined : { roots: [Uri.parse(root, true)], at: ranAt, kind: 'run' }),
     cancelRun: () => runs[0]?.cancel(),
     onVerdictRequest: (request, column) => onVerdictRequest?.(request, column),
   });
   const column = (): ViewColumn => (window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active);
 
-  const track: TrackRun = ({ name, tab, cancellation }) => {
+  const track: TrackRun = ({ name, roots, tab, cancellation }) => {
+    let startedAt: number | undefined;
     const run: (typeof runs)[number] = {
       status: { title: name, text: 'Waiting for another run to end', state: 'running' },
       hasShownResult: false,
@@ -62,6 +67,7 @@ export function createRunPanel<Shown extends { readonly outdated?: string }>(
       if (run === runs[0]) panel.setStatus(run.status);
     }
     runs.push(run);
+    panel.setStep(undefined);
     change({});
     if (tab !== undefined) panel.reveal(tab, { viewColumn: column(), preserveFocus: true });
     const listener = cancellation.token.onCancellationRequested(() => change({ state: 'cancelling' }));
@@ -69,10 +75,15 @@ export function createRunPanel<Shown extends { readonly outdated?: string }>(
       if (!runs.includes(run)) return;
       listener.dispose();
       runs.splice(runs.indexOf(run), 1);
-      panel.setStatus(runs[0]?.status ?? (answer && { ...answer, title: name, state: 'ended' }));
+      if (runs[0] || !answer) panel.setStatus(runs[0]?.status);
+      else panel.setStatus({ ...answer, title: name, state: 'ended' }, { roots, at: startedAt ?? Date.now(), kind: 'run' });
     }
     return {
-      report: (text, early = []) => change({ text, early: [...early] }),
+      offer: panel.setStep,
+      report(text, early = []) {
+        startedAt ??= Date.now();
+        change({ text, early: [...early] });
+      },
       end: (summary) => end(summary && !run.hasShownResult ? { text: summary } : undefined),
       conclude(answer, onRequest) {
         onVerdictRequest = onRequest;

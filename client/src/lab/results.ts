@@ -1,11 +1,15 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
+
 import { type CancellationToken, Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
+import { positionText, type RunProgress, timeLeftText } from '../../../core/lab/progress';
 import type { Place } from '../../../core/picture/types';
-import type { EarlyLine } from '../../webview/messages';
-import type { Blocked, LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
+import type { FailureView, ResultView, RunView } from '../../../core/picture/view';
+import { failureLines, resultLines, stepText } from '../../../core/picture/view-lines';
+import type { EarlyLine, ResultOrigin } from '../../webview/messages';
+import type { Blocked, Finding, LabEvent, Report, Scenario } from './cli';
 import type { Job } from './jobs';
-import { resultFor } from './later-run';
-import type { FailureOf, Presenter, ResultOrigin } from './presenter';
+import { failureAfter, resultFor } from './later-run';
+import type { Presenter } from './presenter';
 import type { Squiggles } from './squiggles';
 import { childrenOf, isBuiltInDrill, kindOf, markStatus, rootOf, type TestTree, withDescendants } from './tree';
 
@@ -14,12 +18,12 @@ export interface ResultViews<Shown> {
   readonly squiggles: Squiggles<Shown>;
   /** The failures of each item's last run, by the `contextValue` of their test messages. */
   readonly messages: Map<string, Shown>;
-  /** The page of each item's last run, by item id. Filled only if the presenter has `pageOfResult`. */
+  /** The page of each item's last run, by item id. Only a drill has a page without a failure. */
   readonly pages: Map<string, Shown>;
 }
 
-export interface RunEventHandler<Event, Shown> {
-  handle(event: Event): void;
+export interface RunEventHandler<Shown> {
+  handle(event: LabEvent): void;
   /** Complete only after the last event. */
   readonly outcome: {
     readonly findings: Shown[];
@@ -32,21 +36,22 @@ export interface RunEventHandler<Event, Shown> {
   };
 }
 
-export function createRunEventHandler<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
-  presenter: Presenter<Result, Whole, Shown>,
+export function createRunEventHandler<Shown extends ResultOrigin>(
+  presenter: Presenter<Shown>,
   job: Job,
   run: TestRun,
   token: CancellationToken,
   { tree, squiggles, messages, pages }: ResultViews<Shown>,
   progress: (message: string) => void,
-): RunEventHandler<LabEvent<Result, Whole>, Shown> {
+): RunEventHandler<Shown> {
   const root = rootOf(job.project);
   const items = new Map<string, TestItem>();
-  const results = new Map<string, Result>();
+  const results = new Map<string, ResultView>();
   /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
-  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [], blocked: [], early: [] };
-  const originOf = ({ id }: TestItem): ResultOrigin => ({ root: root.toString(), item: id });
+  const outcome: RunEventHandler<Shown>['outcome'] = { findings: [], pages: [], blocked: [], early: [] };
+  const ranAt = Date.now();
+  const originOf = ({ id }: Pick<TestItem, 'id'>): ResultOrigin => ({ root: root.toString(), item: id, ranAt });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));
 
@@ -78,24 +83,23 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
     if (planned.size === 0) for (const item of job.targets) run.skipped(item);
   }
 
-  function messageOf(item: TestItem, result: Result, failure: FailureOf<Result>): TestMessage {
-    const message = new TestMessage([failure.message, '', ...presenter.detailsOf(failure)].join('\n'));
+  function messageOf(item: TestItem, result: ResultView, failure: FailureView): TestMessage {
+    const message = new TestMessage(failureLines(failure).join('\n'));
     message.location = locationOf(failure);
     message.contextValue = `netsplit.${presenter.tool}:${item.id} ${result.failures.indexOf(failure)} ${failure.rule} ${failure.path}:${failure.line}`;
-    messages.set(message.contextValue, presenter.pageOfFailure(originOf(item), result, failure));
+    messages.set(message.contextValue, presenter.pageOf(originOf(item), result, failure));
     return message;
   }
 
-  function finish(result: Result): void {
-    const { id, status, failures } = result;
-    const durationMs = presenter.durationOf(result);
+  function finish(result: ResultView): void {
+    const { id, status, reason, failures, durationMs, rows = [] } = result;
     const item = items.get(id);
     if (!item) return;
     results.set(id, result);
-    write(presenter.linesOf(result).join('\n  '), item);
+    write(resultLines(result).join('\n  '), item);
     markStatus(item, status);
-    const page = presenter.pageOfResult?.(originOf(item), result);
-    if (page) {
+    if (result.picture && rows.some((row) => row.status !== 'not-run')) {
+      const page = presenter.pageOf(originOf(item), result);
       pages.set(item.id, page);
       outcome.pages.push(page);
     }
@@ -106,7 +110,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
         durationMs,
       );
     else if (status === 'inconclusive' && !token.isCancellationRequested)
-      run.errored(item, new TestMessage(`Inconclusive: ${presenter.reasonOf(result)}`), durationMs);
+      run.errored(item, new TestMessage(`Inconclusive: ${reason}`), durationMs);
     else if (status === 'passed') run.passed(item, durationMs);
     else run.skipped(item);
     if (status === 'passed' || status === 'survived' || status === 'info') squiggles.clear((other) => other === item.id);
@@ -114,23 +118,21 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   }
 
   /** Updates the open page with its item's new result, or marks it outdated. `end` is the final report or error, once there is one. */
-  function updatePage(end?: Whole | string): void {
+  function updatePage(end?: Report | string): void {
     presenter.update((shown) => {
       if (shown.root !== root.toString()) return undefined;
+      const { name, failure } = presenter.subjectOf(shown);
       const isGone =
         end !== undefined && kindOf({ id: shown.item }) === 'scenario' && !withDescendants(job.project).some(({ id }) => id === shown.item);
       const all = [...results.values()].map((result) => ({ item: items.get(result.id)?.id ?? '', result }));
-      const ran = resultFor({ item: shown.item, name: presenter.nameOf(shown), isGone }, all);
+      const ran = resultFor({ item: shown.item, name, isGone }, all);
       const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && token.isCancellationRequested);
       // Wait for the final report before showing a pass, because only the report has the coverage.
-      if (ran?.result.status === 'passed' && end === undefined && presenter.uncheckedIn) return undefined;
+      if (ran?.result.status === 'passed' && end === undefined && presenter.tool === 'race') return undefined;
       if (ran && !wasCutShort) {
-        const page = presenter.pageAfter(
-          shown,
-          { root: shown.root, item: ran.item },
-          ran.result,
-          typeof end === 'object' ? end : undefined,
-        );
+        const view = typeof end === 'object' ? end.view : undefined;
+        const next = failureAfter(failure, ran.result);
+        const page = presenter.pageOf(originOf({ id: ran.item }), ran.result, next && asReported(next, view), view);
         // Sort the open page first, so that no other page replaces it when the run ends.
         outcome.pages.sort((a, b) => Number(b.item === page.item) - Number(a.item === page.item));
         return JSON.stringify(page) === JSON.stringify(shown) ? undefined : page;
@@ -144,42 +146,33 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   }
 
   /** Handles the final report. Squiggles come from its findings, because only those respect the configuration and suppression comments. */
-  function report(whole: Whole): void {
-    if (job.unwritten) presenter.onBuiltInReport?.(job.unwritten.id, whole);
-    const only = presenter.resultOf?.(whole);
-    if (only) {
-      plan([only]);
-      finish(only);
+  function report(whole: Report): void {
+    const { view, unfinished } = whole;
+    if (job.unwritten) presenter.onBuiltInReport?.(job.unwritten.id, whole, [...results.values()]);
+    for (const result of view.results ?? []) {
+      plan([result]);
+      finish(result);
     }
     const failed = new Set([...results.values()].flatMap(({ id, status }) => (status === 'failed' ? (items.get(id)?.id ?? []) : [])));
     squiggles.clear((id) => failed.has(id));
-    for (const finding of whole.findings) {
-      const cause = presenter.causeOf(finding);
-      const all = cause.scenarios.flatMap((id) => {
+    for (const { index, severity, failure, results: ids } of view.findings) {
+      const all = ids.flatMap((id) => {
         const [item, result] = [items.get(id), results.get(id)];
-        const failure = result?.failures.find(
-          ({ rule, path, line }) => rule === finding.rule && path === finding.path && line === cause.failure.line,
-        );
-        const page = item && result && presenter.pageOfFailure(originOf(item), result, failure ?? cause.failure);
-        return page ? [presenter.withFinding?.(page, finding) ?? page] : [];
+        const own = result?.failures.find((each) => isAtSamePlace(each, failure)) ?? failure;
+        return item && result ? [presenter.pageOf(originOf(item), result, asReported(own, view))] : [];
       });
-      const related = presenter.relatedOf?.(finding) ?? finding.related;
-      for (const shown of all) squiggles.add({ ...finding, related }, shown, presenter.confirmedBy?.(finding));
-      if (finding.severity !== 'info' || cause.failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
+      const finding = whole.findings[index];
+      if (finding) for (const shown of all) squiggles.add(withTimeline(finding, failure), shown, failure.confirms);
+      if (severity !== 'info' || failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
     }
-    const lead = whole.unfinished
-      ? [whole.unfinished.coverage, 'Raise the time budget in the setting `netsplit.race.arguments` to run the rest.']
-      : [];
-    const summary = [...lead, ...presenter.summaryOf(whole)];
-    if (summary.length > 0) write(summary.join('\n'));
-    const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
+    const lead = unfinished ? [unfinished.coverage, unfinished.next] : [];
+    write([...view.coverage, view.verdict, ...lead.slice(1)].join('\n'));
+    const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (result.reason ?? []) : []));
     if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
-    withdrawPasses(presenter.uncheckedIn?.(whole));
+    withdrawPasses(view.unchecked);
     markInconclusive(whole.problems ?? []);
     updatePage(whole);
-    outcome.summary = [...lead, ...statusCountLines([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join(
-      '\n',
-    );
+    outcome.summary = [...lead, ...statusCountLines([...results.values()]), ...(whole.problems ?? []), ...view.coverage].join('\n');
   }
 
   /** Given a `reason`, downgrades passed scenarios to "survived". VS Code allows changing a passed test to skipped within a run. */
@@ -230,7 +223,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
     handle(event) {
       switch (event.type) {
         case 'message':
-          progress(event.text.startsWith('This runs') ? 'Starting' : event.text);
+          progress(event.isAnnouncement ? 'Starting' : event.text);
           return write(event.text);
         case 'blocked':
         case 'refused':
@@ -261,9 +254,29 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   };
 }
 
+const isAtSamePlace = (a: FailureView, b: FailureView): boolean => a.rule === b.rule && a.path === b.path && a.line === b.line;
+
+/** Adds what only the final finding knows of a failure. */
+function asReported(failure: FailureView, view: RunView | undefined): FailureView {
+  const { confirms, sameCause } = view?.findings.find((finding) => isAtSamePlace(finding.failure, failure))?.failure ?? {};
+  return { ...failure, ...(confirms && { confirms }), ...(sameCause && { sameCause }) };
+}
+
+/** An injected fault has no place. It led to a drill's failure, so it is listed anyway, at the finding's own line. */
+function withTimeline(finding: Finding, failure: FailureView): Finding {
+  if (failure.scenario === undefined) return finding;
+  const at = ({ path, line = 1 }: Partial<Place>, start = { line, column: 1 }) =>
+    path === undefined ? { path: finding.path, range: finding.range } : { path, range: { start, end: start } };
+  const causes = (failure.possibleCauses ?? []).map((cause) => ({
+    message: `Possible cause (${cause.rule}): ${cause.message}`,
+    ...at(cause),
+  }));
+  return { ...finding, related: [...failure.steps.map((step) => ({ message: stepText(step, failure), ...at(step) })), ...causes] };
+}
+
 /** One line for each status that occurs, such as `Passed: 2 of 3`. */
-function statusCountLines(results: readonly ScenarioResult[]): readonly string[] {
-  const labels: Readonly<Record<ScenarioResult['status'], string>> = {
+function statusCountLines(results: readonly ResultView[]): readonly string[] {
+  const labels: Readonly<Record<ResultView['status'], string>> = {
     failed: 'Failed',
     inconclusive: 'Inconclusive',
     info: 'Reproduced a failure of severity info',
@@ -278,7 +291,7 @@ function statusCountLines(results: readonly ScenarioResult[]): readonly string[]
   });
 }
 
-export function progressText({ finished, total, remainingMs, test, text = test }: Progress): string {
-  const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
-  return `${test ? 'Test' : 'Scenario'} ${Math.min(finished + 1, total)} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}${text ? `: ${text}` : ''}`;
+export function progressText(event: RunProgress): string {
+  const text = event.text ?? event.test;
+  return `${positionText(event)}${event.remainingMs > 0 ? `, ${timeLeftText(event)}` : ''}${text ? `: ${text}` : ''}`;
 }

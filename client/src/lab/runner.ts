@@ -1,12 +1,12 @@
 /** Runs the jobs of one tool, keeps the resulting squiggles and pages, and registers the command that opens a page. */
+
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
-import type { EarlyLine } from '../../webview/messages';
+import type { EarlyLine, ResultOrigin } from '../../webview/messages';
 import type { ConfirmCalls } from '../drill/explore-consent';
-import type { Blocked, Invocation, LabCli, Report, ScenarioResult } from './cli';
-import { rewordEventForEditor } from './events';
+import type { Blocked, Invocation, LabCli } from './cli';
 import type { Job } from './jobs';
 import type { TrackRun } from './panel';
-import type { Presenter, ResultOrigin } from './presenter';
+import type { Presenter } from './presenter';
 import { createRunEventHandler, type ResultViews } from './results';
 import { mergeJobAndSettingArguments } from './settings';
 import type { Squiggles } from './squiggles';
@@ -18,6 +18,8 @@ export interface JobOutcome {
   readonly showPage: (() => void) | undefined;
   readonly pages: readonly ResultOrigin[];
   readonly hasFinding: boolean;
+  /** Also true if the user declined the functions to explore. */
+  readonly isCancelled: boolean;
   readonly blocked: readonly Blocked[];
   readonly error: string | undefined;
   readonly summary: string | undefined;
@@ -33,8 +35,8 @@ export interface Runner extends Disposable {
   forget(matches: (id: string) => boolean): void;
 }
 
-export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
-  presenter: Presenter<Result, Whole, Shown>,
+export function createRunner<Shown extends ResultOrigin>(
+  presenter: Presenter<Shown>,
   squiggles: Squiggles<Shown>,
   cli: LabCli,
   tree: TestTree,
@@ -51,8 +53,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     const { message, id } = Object(argument);
     const given = presenter.isShown(argument) ? argument : (views.messages.get(message?.contextValue) ?? views.pages.get(id));
     if (given) return presenter.show(given);
-    if (typeof id === 'string' && presenter.pageOfResult) return void window.showInformationMessage('It has not run in this window.');
-    const all = presenter.pageOfResult ? [...views.pages.values()] : squiggles.failures();
+    if (typeof id === 'string' && tool === 'drill') return void window.showInformationMessage('It has not run in this window.');
+    const all = tool === 'drill' ? [...views.pages.values()] : squiggles.failures();
     const choices = all.map((shown) => ({ ...presenter.choiceOf(shown), shown }));
     if (choices.length === 0) return void window.showInformationMessage(nothingToShow);
     const chosen =
@@ -77,13 +79,14 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       if (explores) progress('Finding the functions to call');
       const consent = !explores || (await confirmCalls(invocation, token));
       if (consent === true) await cli.run(invocation, handle, token);
-      else if (consent) handle(rewordEventForEditor({ type: 'error', message: consent.error }, invocation));
+      else if (consent) handle({ type: 'error', message: consent.error });
       else for (const item of job.targets) run.skipped(item);
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
       const { pages, findings, blocked, error, summary } = outcome;
-      return { showPage, pages, hasFinding: findings.length > 0, blocked, error, summary };
+      const isCancelled = consent === false || token.isCancellationRequested;
+      return { showPage, pages, hasFinding: findings.length > 0, isCancelled, blocked, error, summary };
     },
     forget(matches) {
       squiggles.clear(matches);

@@ -9,11 +9,15 @@ import {
   type TestItem,
   TestRunProfileKind,
   TestRunRequest,
+  type Uri,
   window,
-  workspace,
 } from 'vscode';
 import { askForDeploy, type Deploy } from '../drill/deploy';
-import { offerToAllow, type Proposal } from './blocked';
+import { saveBeforeTest } from '../edits/before-reading';
+import { onDidChangeFiles, whyOutdated } from '../ui/freshness';
+import type { StepHost } from '../ui/next-step';
+import { offerToAllow, type Proposal, saveProposal } from './blocked';
+import { offerFor } from './blocked-offer';
 import type { Invocation, LabCli } from './cli';
 import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
@@ -30,11 +34,13 @@ interface RunDependencies {
 }
 
 /** Follows a run of one job. It is not called if the run is refused, or the user does not consent. */
-export interface RunWatcher {
-  begin(cancellation: CancellationTokenSource): void;
+export interface RunWatcher extends StepHost {
+  /** `roots` has the folder of the job's project. For an application of an umbrella, that is the umbrella. */
+  begin(cancellation: CancellationTokenSource, roots: readonly Uri[]): void;
   readonly report: ReportProgress;
   /** Has no outcome if the job did not start. May be called again after a cancellation. */
   end(outcome?: JobOutcome): void;
+  runAgain(proposal: Proposal): Promise<void>;
 }
 
 export interface RunOptions {
@@ -42,6 +48,7 @@ export interface RunOptions {
   readonly deploy?: Deploy | undefined;
   /** Shows the progress and the result itself, so no page opens. */
   readonly watcher?: RunWatcher;
+  readonly proposal?: Proposal | undefined;
 }
 
 /** Starts a run from a command. `choose` selects the test items once the tree is up to date. */
@@ -58,6 +65,16 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
   /** The tail of the run queue. Runs are serialised because each needs several nodes and would slow down the others. */
   let previous: Promise<unknown> = Promise.resolve();
 
+  /** When each project's last run began. */
+  const startedAt = new Map<TestItem, number>();
+  context.subscriptions.push(onDidChangeFiles(retireResults));
+
+  /** Dims the results in the Testing view. */
+  function retireResults(): void {
+    for (const [project, at] of startedAt)
+      if (whyOutdated({ roots: [rootOf(project)], at, kind: 'run' })) controller.invalidateTestResults(project);
+  }
+
   function inTurn(run: () => Promise<void>): Promise<void> {
     const running = previous.then(run);
     previous = running.catch(() => undefined);
@@ -68,7 +85,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
   async function start(
     request: TestRunRequest,
     requestToken: CancellationToken | undefined,
-    { deploy: given, watcher, opensPage, proposal }: RunOptions & { opensPage?: true; proposal?: Proposal } = {},
+    { deploy: given, watcher, opensPage, proposal }: RunOptions & { opensPage?: true } = {},
   ): Promise<void> {
     const { include, exclude } = request;
     // Run All Tests has no `include`. It is meant for ExUnit, and must not start nodes and inject faults.
@@ -96,6 +113,8 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
       deploys.set(project, deploy);
     }
 
+    await saveBeforeTest();
+    await tree.settled();
     const run = controller.createTestRun(request);
     for (const item of jobsNow().flatMap(({ targets }) => targets)) {
       markStatus(item, 'not-run');
@@ -108,12 +127,15 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     run.token.onCancellationRequested(() => cancellation.cancel());
     const pages = new Map(
       [...new Set(jobsNow().map(runKindOf))].map((kind) => {
-        const projects = new Set(jobsNow().flatMap((job) => (runKindOf(job) === kind ? job.project.label : [])));
-        const name = `${tools[kind].plural} in ${[...projects].join(', ')}`;
-        return [kind, runners[kind].track({ name, tab: opensPage && tools[kind].tab, cancellation })];
+        const projects = [...new Set(jobsNow().flatMap((job) => (runKindOf(job) === kind ? job.project : [])))];
+        const name = `${tools[kind].plural} in ${projects.map(({ label }) => label).join(', ')}`;
+        return [kind, runners[kind].track({ name, roots: projects.map(rootOf), tab: opensPage && tools[kind].tab, cancellation })];
       }),
     );
-    watcher?.begin(cancellation);
+    watcher?.begin(
+      cancellation,
+      jobsNow().map(({ project }) => rootOf(project)),
+    );
     const cancelWhileQueued = token.onCancellationRequested(() => {
       for (const page of pages.values()) page.end();
       watcher?.end();
@@ -127,19 +149,32 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
           // Mark the items as started now: recording takes as long as the tests, and no scenario exists until it ends.
           if (job.unwritten) for (const item of job.targets) run.started(item);
           const kind = runKindOf(job);
+          startedAt.set(job.project, Date.now());
           pages.get(kind)?.report('Starting');
           watcher?.report('Starting', []);
-          const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[kind].plural }, (progress) =>
-            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message, results, early = []) => {
-              progress.report({ message: early.some(({ isFailure }) => isFailure) ? `Failing so far. ${message}` : message });
-              pages.get(kind)?.report(message, early);
-              watcher?.report([message, ...early.map(({ text }) => text)].join('\n'), results);
-            }),
-          );
+          const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[kind].plural }, async (progress) => {
+            const outcome = await runners[kind].run(
+              withDeploy(job, deploys.get(job.project)),
+              invocation,
+              run,
+              token,
+              (message, results, early = []) => {
+                progress.report({ message: early.some(({ isFailure }) => isFailure) ? `Failing so far. ${message}` : message });
+                pages.get(kind)?.report(message, early);
+                watcher?.report([message, ...early.map(({ text }) => text)].join('\n'), results);
+              },
+            );
+            if (!outcome.isCancelled) await saveProposal(rootOf(job.project), proposal);
+            return outcome;
+          });
           endings[kind].push(ending);
           const again = new TestRunRequest(job.targets, undefined, profile);
-          void offerToAllow(rootOf(job.project), ending.blocked, (proposed) =>
-            start(again, undefined, { deploy: deploys.get(job.project), opensPage: true, proposal: proposed }),
+          void offerToAllow(
+            ending.blocked,
+            watcher ?? pages.get(kind),
+            (proposed) =>
+              watcher?.runAgain(proposed) ??
+              start(again, undefined, { deploy: deploys.get(job.project), opensPage: true, proposal: proposed }),
           );
         }
       });
@@ -148,10 +183,10 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
       for (const [kind, page] of pages) page.end(token.isCancellationRequested ? undefined : summaryOf(endings[kind]));
       watcher?.end(Object.values(endings).flat()[0]);
       run.end();
+      retireResults();
     }
   }
 
-  /** Like the Testing view, saves the open files before the run unless `testing.saveBeforeTest` is off. */
   const runChosen: RunChosen = async (tool, choose, options) => {
     if (!canRun(cli, tool)) return;
     await tree.settled();
@@ -159,7 +194,6 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
       return void window.showErrorMessage(`${tools[tool].plural} need a Mix project, and this workspace has no mix.exs.`);
     const items = await choose();
     if (!items) return;
-    if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
     await start(new TestRunRequest(items, undefined, profile), undefined, { ...options, ...(!options?.watcher && { opensPage: true }) });
   };
   return { runChosen, inTurn };
@@ -173,7 +207,8 @@ function summaryOf(endings: readonly JobOutcome[]): string | undefined {
 
 function showJobOutcomes(tool: RunKind, endings: readonly JobOutcome[]): void {
   (endings.find(({ hasFinding }) => hasFinding) ?? endings.find(({ showPage }) => showPage))?.showPage?.();
-  const [error] = endings.flatMap((ending) => ending.error ?? []);
+  // What the fence blocked may be the cause, and has its own message.
+  const [error] = endings.flatMap(({ error, blocked }) => (offerFor(blocked) ? [] : (error ?? [])));
   if (error !== undefined)
     void window
       .showErrorMessage(`The ${tools[tool].plural.toLowerCase()} could not run: ${error.split('\n')[0]}`, 'Show Output')

@@ -1,8 +1,12 @@
 /** Writes a race file or a drill file to `test/netsplit` and opens it. It never replaces a file, and runs nothing. */
+
 import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
-import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
+import { ignoreFilterAdvice, testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
+import { capitalize } from '../../../core/text/words';
 import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
+import { createFile } from '../edits/apply';
 import { exists, mixFolderAbove } from '../workspace/folders';
+import { outlineAt } from '../workspace/scripts';
 import type { ToolName } from './tools';
 
 export interface SavedLabFile {
@@ -22,10 +26,7 @@ export async function labFileUri(root: Uri, { name, text }: LabFile): Promise<Ur
 /** Writes the file, unless an identical one exists, and opens it with the first TODO placeholder selected. */
 export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<SavedLabFile> {
   const uri = await labFileUri(root, { name, text });
-  if (!(await exists(uri))) {
-    await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
-    void adviseIgnoreFilter(root, name.endsWith('.race.exs') ? 'race' : 'drill');
-  }
+  if (await createFile(uri, text)) void adviseIgnoreFilter(root, name.endsWith('.race.exs') ? 'race' : 'drill');
   const document = await workspace.openTextDocument(uri);
   const { index = 0, 0: placeholder = '' } = /raise\("TODO.*/.exec(document.getText()) ?? ([''] as RegExpMatchArray);
   const selection = new Range(document.positionAt(index), document.positionAt(index + placeholder.length));
@@ -34,11 +35,10 @@ export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn
 }
 
 /** Advises adding the test ignore filter to `mix.exs` if it is missing, as the CLI's `--save` does. */
-export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<void> {
+async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<void> {
   const mixExs = Uri.joinPath(root, 'mix.exs');
-  const text = await textAt(mixExs);
-  const advice = text && ignoreFilterAdviceFor(text, tool);
-  if (!advice || !(await window.showInformationMessage(advice.replace(/^on/, 'On'), 'Copy the Line and Open mix.exs'))) return;
+  if (!(await exists(mixExs)) || !(await outlineAt(mixExs))?.unignored.includes(tool)) return;
+  if (!(await window.showInformationMessage(capitalize(ignoreFilterAdvice), 'Copy the Line and Open mix.exs'))) return;
   await env.clipboard.writeText(testIgnoreFiltersOption);
   await window.showTextDocument(mixExs);
 }

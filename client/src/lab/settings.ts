@@ -1,5 +1,5 @@
 /** Converts the editor's settings to flags of `netsplit race` and `netsplit drill`. */
-import { flagEquivalents } from '../../webview/wording';
+import { bootOptions, type LabOption, labOptions } from '../../../core/lab/options';
 import { exploreFlag, type RunKind, type ToolName, tools } from './tools';
 
 export interface Settings {
@@ -22,7 +22,8 @@ function includesFlag(args: readonly string[], flag: string): boolean {
 export function settingsOf(tool: RunKind, read: (setting: string) => unknown): Settings {
   const valuesOf = (setting: string) => listOf(read(setting));
   const own = valuesOf(`${tool}.arguments`);
-  const set = Object.entries(flagEquivalents[tool]).flatMap(([name, { setting }]) => {
+  const options: Readonly<Record<string, LabOption>> = tool === 'twoNodes' ? bootOptions : labOptions[tool];
+  const set = Object.entries(options).flatMap(([name, { setting }]) => {
     const value = setting && read(setting);
     if (!setting || !value || (!Array.isArray(value) && includesFlag(own, `--${name}`))) return [];
     const values = valuesOf(setting).filter((each) => each !== '');

@@ -1,7 +1,8 @@
 /**
- * Shows the findings of races and drills as diagnostics. Each remains until its proven fix is applied, or until every scenario that
+ * Shows the findings of races and drills as diagnostics. Each remains until its proven fix is applied, its file is deleted, or every scenario that
  * produced it has rerun or been removed.
  */
+
 import {
   CodeAction,
   CodeActionKind,
@@ -20,10 +21,11 @@ import {
 } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { explainCommand } from '../../../core/workspace/protocol';
+import type { ResultOrigin } from '../../webview/messages';
 import type { ConfirmedFindingFilter } from '../findings/confirmed';
+import { isDeleted, onDidChangeFiles } from '../ui/freshness';
 import { movedLine } from '../ui/moved-line';
 import type { Finding, Region } from './cli';
-import type { ResultOrigin } from './presenter';
 import type { RunKind } from './tools';
 
 const severities: Readonly<Record<Finding['severity'], DiagnosticSeverity>> = {
@@ -128,6 +130,7 @@ export function createSquiggles<Shown extends ResultOrigin>(
   const parts = Disposable.from(
     collection,
     workspace.onDidChangeTextDocument(follow),
+    onDidChangeFiles(() => removeAll(({ uri }) => isDeleted(uri))),
     languages.registerCodeActionsProvider(
       { language: 'elixir', scheme: 'file' },
       {

@@ -3,7 +3,8 @@ import { diffLines } from 'diff';
 import { Range, type Uri, ViewColumn, window, workspace } from 'vscode';
 import { countWithNoun } from '../../../core/text/words';
 import type { PreviewConflict } from '../../webview/preview/page';
-import type { FileChange } from './changes';
+import { type FileChange, readFileStates } from '../edits/changes';
+import { filesWithout } from '../edits/save';
 
 /** A line that the user must check or change for the edit to be right. */
 export interface ProposedConflict {
@@ -25,26 +26,28 @@ export async function describeConflict(conflict: ProposedConflict): Promise<Prev
 export const showConflict = ({ uri, range }: ProposedConflict, viewColumn = ViewColumn.Active): Thenable<unknown> =>
   window.showTextDocument(uri, { selection: range, viewColumn });
 
-/** Offers the list of conflicts, which closes with the preview. */
-export async function remindOfConflicts(conflicts: readonly ProposedConflict[], files: readonly FileChange[]): Promise<void> {
-  const items = conflicts.map((conflict) => {
-    const file = files.find(({ uri }) => `${uri}` === `${conflict.uri}`);
-    const line = file ? lineAfter(file, conflict.range.start.line) : conflict.range.start.line;
-    const moved = { ...conflict, range: new Range(line, 0, line, 0) };
-    return { label: labelOf(moved), detail: conflict.message.replaceAll('`', ''), moved };
-  });
-  for (let left = items; left.length > 0;) {
-    const message = `The edit is applied. Deal with its ${countWithNoun(left.length, `${left === items ? '' : 'other '}conflict`)}.`;
+/** Offers the list of conflicts, which closes with the preview. The message can outlive the edit. */
+export async function remindOfConflicts(conflicts: readonly ProposedConflict[], edit: readonly FileChange[]): Promise<undefined> {
+  for (let left = conflicts; left.length > 0;) {
+    const message = `The edit is applied. Deal with its ${countWithNoun(left.length, `${left === conflicts ? '' : 'other '}conflict`)}.`;
     if (!(await window.showWarningMessage(message, 'Go to Conflict'))) return;
-    const chosen = await window.showQuickPick(left, { title: 'Conflicts', matchOnDetail: true });
+    const files = (await readFileStates(edit)).filter(({ before, text }) => before !== text);
+    if (filesWithout(files).length === files.length) return void window.showInformationMessage('The edit is no longer applied.');
+    const items = left.map((conflict) => {
+      const { before = '', document } = files.find(({ uri }) => `${uri}` === `${conflict.uri}`) ?? {};
+      const line = document ? lineAfter(before, document.getText(), conflict.range.start.line) : conflict.range.start.line;
+      const moved = { ...conflict, range: new Range(line, 0, line, 0) };
+      return { label: labelOf(moved), detail: conflict.message.replaceAll('`', ''), conflict, moved };
+    });
+    const chosen = await window.showQuickPick(items, { title: 'Conflicts', matchOnDetail: true });
     if (!chosen) return;
     await showConflict(chosen.moved);
-    left = left.filter((item) => item !== chosen);
+    left = left.filter((conflict) => conflict !== chosen.conflict);
   }
 }
 
 /** Returns the 0-based line that `line` has become. For a rewritten line, that is the start of its replacement. */
-function lineAfter({ before = '', text }: FileChange, line: number): number {
+function lineAfter(before: string, text: string, line: number): number {
   let [old, now] = [0, 0];
   // An edit that wraps code in a block indents its lines.
   for (const { count, added, removed } of diffLines(before, text, { ignoreWhitespace: true })) {

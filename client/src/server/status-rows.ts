@@ -74,6 +74,22 @@ export function projectRow({ project, projectTooLarge }: FileStatus): StatusRow 
   return { text: 'Netsplit: project checked', detail, command: problemsCommand };
 }
 
+/** Sums up the projects and unsaved files that are not fully checked. Returns undefined if there are none. */
+export function uncheckedRow(statuses: readonly (FileStatus & { readonly uri: string })[]): StatusRow | undefined {
+  const text = 'Netsplit: not fully checked';
+  const all = statuses.flatMap(({ uri, project, problem }) => [
+    ...(project?.unchecked ?? []),
+    ...(problem && !problem.template ? [{ uri, line: problem.line, cause: problem.cause }] : []),
+  ]);
+  const unchecked = [...new Map(all.map((file) => [file.uri, file])).values()];
+  if (unchecked.length > 0) {
+    const command = { title: 'List Files', command: listUncheckedCommand, arguments: [unchecked] };
+    return { text, detail: `Findings may be missing in ${countWithNoun(unchecked.length, 'file')}`, command };
+  }
+  const isTooLarge = statuses.some(({ project }) => project?.state === 'maxFiles');
+  return isTooLarge ? { text, detail: 'More files than netsplit.maxFiles', command: settingCommand('netsplit.maxFiles') } : undefined;
+}
+
 /** Shows which `.netsplit.json` applies to the file. `name` converts its URI to a display path. */
 export function configurationRow({ configuration, configurationErrors = 0 }: FileStatus, name: (uri: string) => string): StatusRow {
   if (configuration === undefined) {

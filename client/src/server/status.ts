@@ -27,6 +27,7 @@ import {
   type StatusRow,
 } from './status-rows';
 import { listUncheckedFiles } from './unchecked-files';
+import { showUncheckedSign } from './unchecked-sign';
 
 const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 
@@ -62,7 +63,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     if (!document || languages.match(lintedDocuments, document) === 0) return;
     // A busy server replies only after linting, so show a spinner if the reply is slow.
     const waiting = setTimeout(() => applyRow(findings, checkingRow), statusDelayMs);
-    const status = state === 'running' ? await fetchFileStatus(client, document) : undefined;
+    const status = state === 'running' ? await fetchFileStatus(client, document.uri) : undefined;
     clearTimeout(waiting);
     const { here, elsewhere } = countFindings(document);
     applyRow(findings, findingsRow(state, status, here, elsewhere));
@@ -101,6 +102,12 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
   return Disposable.from(
     findings,
     textChanged,
+    showUncheckedSign(
+      async (file) => (client.isRunning() ? fetchFileStatus(client, file) : undefined),
+      linted,
+      client.onDidChangeState,
+      window.onDidChangeActiveTextEditor,
+    ),
     { dispose: () => clearTimeout(changed) },
     { dispose: () => others.forEach((item) => void item.dispose()) },
     client.onDidChangeState(refresh),
@@ -131,7 +138,7 @@ function serverStateOf({ state }: BaseLanguageClient): ServerState {
 }
 
 /** Returns undefined if the request fails, as when the server has stopped. The state change triggers another update. */
-async function fetchFileStatus(client: BaseLanguageClient, { uri }: TextDocument): Promise<FileStatus | undefined> {
+async function fetchFileStatus(client: BaseLanguageClient, uri: Uri): Promise<FileStatus | undefined> {
   try {
     return await client.sendRequest<FileStatus>(fileStatus, { uri: client.code2ProtocolConverter.asUri(uri) });
   } catch {

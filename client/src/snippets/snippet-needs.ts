@@ -25,18 +25,21 @@ import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
 import { unreadProjectText } from '../../../design/code/code';
 import { outlookNotes } from '../../../design/code/outlook';
-import { pathSeenFrom, snippetsInDocument } from '../../../design/code/snippet-needs';
+import { type SnippetOffer, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
 import { localClusterButton } from '../cluster/offer';
 import { outlookIn } from '../design/analysis';
 import { showNextSteps } from '../design/documents';
 import { conflictsIn, plannedTextsIn, projectOf } from '../design/project';
+import { unsavedDocuments } from '../edits/before-reading';
+import type { FileChange } from '../edits/changes';
 import { showPreview } from '../preview/preview';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
-import { applicationsIn, chooseApplication, mixFolderOf, offersIn, type PlannedOffer } from './snippet-project';
+import { linePatternsOf } from './snippet-lines';
+import { chooseApplication, mixFolderOf, offersIn } from './snippet-project';
 
 const snippetNeedsCommand = 'netsplit.addSnippetNeeds';
 const refreshDelayMs = 300;
@@ -44,7 +47,7 @@ const refreshDelayMs = 300;
 /** No snippet is shorter, so most edits need no search. */
 const minSnippetLength = 40;
 
-interface Offer extends PlannedOffer {
+interface Offer extends SnippetOffer {
   /** The snippet's file, which may be among the new ones. */
   readonly uri: Uri;
   readonly root: Uri;
@@ -68,12 +71,9 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return [];
     const root = await mixFolderOf(document);
     if (!root) return [];
-    const project = await projectOf(root, 'migrations');
-    const applications = await applicationsIn(root, project, 'migrations');
-    const [path, text] = [isUntitled ? undefined : pathWithin(root, uri), document.getText()];
-    return (await offersIn(snippets, { path, text }, project, applications))
-      ?.filter(({ files }) => wantsSteps || files.length > 0)
-      .map((offer) => ({ ...offer, uri, root, read: new Map(offer.read).set(pathSeenFrom(offer.folder, path ?? ''), text) }));
+    const project = await projectOf(root);
+    const offers = await offersIn(snippets, { path: isUntitled ? undefined : pathWithin(root, uri), text: document.getText() }, project);
+    return offers?.filter(({ files }) => wantsSteps || files.length > 0).map((offer) => ({ ...offer, uri, root }));
   }
 
   function refresh(): void {
@@ -152,32 +152,41 @@ function commandFor({ uri, matches, files }: Offer): Command {
 /** Opens the preview of the user's `action`. Returns an outcome only if there is none to open. */
 export async function previewOffer(offer: Offer, action: string, title = action.replace('…', '')): Promise<Outcome | undefined> {
   const folder = Uri.joinPath(offer.root, offer.folder);
-  const changes = await changesFor(offer, plannedTextsIn(folder, { files: offer.read ?? new Map() }));
+  const changes = await changesFor(
+    offer,
+    plannedTextsIn(folder, { files: new Map(offer.files.map(({ path, before = '' }) => [path, before])) }),
+  );
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const outlook = edits.length > 0 ? outlookNotes(await outlookIn(folder, edits), true) : [];
   const steps = [...offer.notes, ...outlook, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
   if (offer.uri.scheme === 'untitled') steps.push('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
   if (edits.length === 0) return void (await showNextSteps(page));
-  const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));
+  const changed: FileChange[] = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));
   const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${offer.uri}`;
+  // The other files need the snippet, so its file is saved with them.
+  const unsaved = changed.some(isOwn) ? [] : unsavedDocuments((uri) => isOwn({ uri }));
+  const files = [
+    ...changed.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
+    ...unsaved.map((own) => ({ uri: own.uri, before: own.getText(), text: own.getText() })),
+  ];
+  const snippetLines = offer.matches.flatMap(linePatternsOf);
   await showPreview({
     title,
     caveats: steps,
     conflicts: conflictsIn(folder, offer.conflicts),
-    files: files.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
-    saves: true,
+    files: files.map((file) => (isOwn(file) ? { ...file, snippetLines } : file)),
+    saving: 'now',
     again: `“${action}”`,
-    async onApplied() {
+    async onApplied(isSaved) {
       const line = offer.matches[0]?.line ?? 0;
       const { document: own } = await window.showTextDocument(offer.uri, { preview: false, selection: new Range(line, 0, line, 0) });
       unread.delete(own);
-      const isUnsaved = own.isDirty && !own.isUntitled;
-      if (isUnsaved && !(await own.save()))
-        throw new Error(`Applied the changes, but could not save ${workspace.asRelativePath(own.uri)}.`);
       // A local cluster fetches the packages itself.
       const shownSteps = offer.needsMesh ? [] : steps.slice(0, 1);
-      const saved = [`Saved ${countWithNoun(edits.length + Number(isUnsaved), 'file')}.`, ...shownSteps].join(' ').replaceAll('`', '');
+      const saved = [isSaved ? `Saved ${countWithNoun(files.length, 'file')}.` : 'Applied the changes.', ...shownSteps]
+        .join(' ')
+        .replaceAll('`', '');
       const buttons = [
         ...(offer.needsMesh ? [localClusterButton(folder)] : []),
         ...(steps.length > shownSteps.length ? [{ title: 'Show Next Steps', run: () => showNextSteps(page) }] : []),

@@ -14,36 +14,23 @@ import {
   type TextDocument,
   type Uri,
 } from 'vscode';
-import { getOrCreate } from '../../../core/text/collections';
+import { once } from '../../../core/incremental/reads';
 import { completionAt, readsBuildEnvironment } from '../../../design/code/snippet-completion';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
-import { bodyFor, isTopology, type KnownNames, refersToModule, type Snippet } from '../../../design/code/snippets';
-import type { ProjectFacts } from '../../../design/code/types';
-import { plan } from '../design/analysis';
+import { bodyFor, type Snippet, type SnippetTarget } from '../../../design/code/snippets';
 import { projectOf } from '../design/project';
 import { pathWithin } from '../workspace/folders';
 import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
-import { mixFolderOf, sourcesIn, withApplications } from './snippet-project';
+import { knownNamesAt, mixFolderOf } from './snippet-project';
 import { previewInProject, trySnippet } from './try-snippet';
 
 const previewCommand = 'netsplit.previewSnippet';
 
-interface Surroundings {
-  readonly place: string;
-  readonly project: Promise<ProjectFacts> | undefined;
-  /** By whether the project's other modules were searched. */
-  readonly known: Map<boolean, Promise<KnownNames | undefined>>;
-}
-
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
-  let parsed: readonly Snippet[] | undefined;
-  async function shipped(): Promise<readonly Snippet[]> {
-    parsed ??= await readShippedSnippets(extensionUri);
-    return parsed;
-  }
+  const shipped = once(() => readShippedSnippets(extensionUri));
   /** Caches the project while one prefix is being typed, because VS Code requests completions on every keystroke. */
-  let cached: Surroundings | undefined;
+  let cached: { readonly place: string; readonly target: Promise<SnippetTarget> } | undefined;
 
   async function provideCompletionItems(document: TextDocument, position: Position): Promise<CompletionList | undefined> {
     const [text, offset] = [document.getText(), document.offsetAt(position)];
@@ -55,19 +42,16 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     const { typed, snippets } = completion;
     const root = await mixFolderOf(document);
     const place = `${document.uri}:${offset - typed.length}`;
-    if (cached?.place !== place) cached = { place, project: root && projectOf(root, 'settings'), known: new Map() };
-    const { project: reading, known: byReach } = cached;
-    const searches = snippets.some(refersToModule);
-    const known = await getOrCreate(byReach, searches, async () => {
-      const own = text.slice(0, offset - typed.length) + text.slice(offset);
-      return plan('names', [own, ...(searches ? await sourcesIn(root, reading) : [])], await reading);
-    });
-    const project = await reading;
-    const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), known };
+    const targetOf = async (): Promise<SnippetTarget> => {
+      const [project, after] = [root && (await projectOf(root)), text.slice(offset)];
+      const known = await knownNamesAt(root, text.slice(0, offset - typed.length) + after, project);
+      return { project, path: root && pathWithin(root, document.uri), after, known };
+    };
+    if (cached?.place !== place) cached = { place, target: targetOf() };
+    const target = await cached.target;
 
     const hasHyphen = typed.includes('-');
-    const projects = root && project && snippets.some(isTopology) ? await withApplications(root, project) : [];
-    const items = withDevelopmentFirst(snippets, projects).map(
+    const items = withDevelopmentFirst(snippets, target.project).map(
       ({ snippet, reason }, rank): CompletionItem => ({
         label: { label: snippet.prefix, description: snippet.title },
         kind: CompletionItemKind.Snippet,
@@ -78,7 +62,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
         filterText: hasHyphen ? snippet.prefix : typed,
         sortText: String(rank).padStart(3, '0'),
         preselect: hasHyphen,
-        ...(readsBuildEnvironment(snippet, document.uri.path, project) && asPreview(snippet, root)),
+        ...(readsBuildEnvironment(snippet, document.uri.path, target.project) && asPreview(snippet, root)),
       }),
     );
     return { items, isIncomplete: hasHyphen };

@@ -4,14 +4,13 @@ import { Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode
 import { unreadProjectText } from '../../../design/code/code';
 import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../design/code/snippet-starters';
-import { bodyFor, isConfiguration, refersToModule, type Snippet } from '../../../design/code/snippets';
-import { plan } from '../design/analysis';
+import { bodyFor, isConfiguration, type Snippet } from '../../../design/code/snippets';
 import { projectOf, textOf } from '../design/project';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import { chooseProject } from '../workspace/projects';
 import { previewOffer } from './snippet-needs';
-import { applicationsIn, chooseApplication, mixFolderOf, offersIn, sourcesIn, withApplications } from './snippet-project';
+import { chooseApplication, knownNamesAt, mixFolderOf, offersIn } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
   if (prefix !== undefined) {
@@ -23,8 +22,8 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
   const isOwn = active && workspace.getWorkspaceFolder(active.uri) && !/(?:^|\/)deps\//.test(workspace.asRelativePath(active.uri));
   const root = (isOwn && (await mixFolderOf(active))) || (await chooseProject());
   if (root === 'cancelled') return;
-  const projects = root ? await withApplications(root, await projectOf(root, 'settings')) : [];
-  const items = withDevelopmentFirst(starterSnippets(snippets), projects).map(({ snippet, reason }) => ({
+  const project = root && (await projectOf(root));
+  const items = withDevelopmentFirst(starterSnippets(snippets), project).map(({ snippet, reason }) => ({
     label: snippet.prefix,
     description: snippet.title,
     ...(reason && { detail: reason }),
@@ -37,7 +36,7 @@ export async function trySnippet(snippets: readonly Snippet[], prefix: unknown):
   if (!needsModule(snippet)) return previewInProject(snippet, snippets, root);
   if (!editor || !isOwn || !active.uri.path.endsWith('.ex'))
     return void window.showInformationMessage(`${snippet.prefix} adds functions to a module. Put the cursor in one, and insert it again.`);
-  await editor.insertSnippet(new SnippetString(bodyFor(snippet, { project: projects[0], path: pathWithin(root, active.uri) })));
+  await editor.insertSnippet(new SnippetString(bodyFor(snippet, { project, path: pathWithin(root, active.uri) })));
 }
 
 async function insertUntitled({ body }: Snippet): Promise<void> {
@@ -48,23 +47,20 @@ async function insertUntitled({ body }: Snippet): Promise<void> {
 /** Changes nothing before *Apply*. */
 export async function previewInProject(snippet: Snippet, snippets: readonly Snippet[], root: Uri): Promise<void> {
   const project = await projectOf(root);
-  const applications = await applicationsIn(root, project, 'whole');
-  if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread))
-    return showOutcome({ done: false, text: unreadProjectText });
+  if (project.isUnread) return showOutcome({ done: false, text: unreadProjectText });
   const fitsRoot = project.appsPath === undefined || isConfiguration(snippet);
-  const targets = fitsRoot ? [{ folder: '.', project }] : applications;
+  const targets = fitsRoot ? [{ folder: '.', project }] : (project.applications ?? []);
   if (targets.length === 0) return void window.showErrorMessage(`Create an application in ${project.appsPath} first: mix new NAME --sup`);
   const target = await chooseApplication(targets);
   if (!target) return;
   const read = (path: string) => textOf(Uri.joinPath(root, target.folder, path));
-  const sources = refersToModule(snippet) ? await sourcesIn(root, project) : [];
-  const place = await placeOfStarter(snippet, snippets, target.project, read, await plan('names', ['', ...sources], target.project));
+  const place = await placeOfStarter(snippet, snippets, target.project, read, await knownNamesAt(root, '', target.project));
   const file = Uri.joinPath(root, target.folder, place.path);
   if ('line' in place) {
     await window.showTextDocument(file, { selection: new Range(place.line, 0, place.line, 0) });
     return void window.showInformationMessage(`${workspace.asRelativePath(file)} already has ${snippet.prefix}.`);
   }
-  const offers = await offersIn(snippets, place, target.project, fitsRoot ? applications : []);
+  const offers = await offersIn(snippets, place, target.project);
   if (!offers) return showOutcome({ done: false, text: unreadProjectText });
   const offer = await chooseApplication(starterOffers(place, offers));
   const placed = offer && { ...offer, uri: file, root: Uri.joinPath(root, target.folder) };

@@ -1,13 +1,12 @@
 /** The settings of races and drills, combined for one run of `netsplit verify`. */
-import { exploreFlag } from '../lab/tools';
+import { labOptions, reproductionOptions } from '../../../core/lab/options';
 
 /** Flags of `race` and `drill` that choose what to run or write a file. Every other flag is passed on, so `--offline` is never lost. */
-const flagsExcludedFromVerify = new Set([
-  ...['--from-tests', '--changed-since', '--no-files', '--from', '--render'],
-  ...['--call', '--setup', '--observe', '--write', '--put', '--get', '--consistency', '--at-most-one', '--always', '--eventually'],
-  ...[exploreFlag, '--explore-list', '--explore-with', '--explore-without', '--seed'],
-  ...['--save', '--fix', '--diff', '--finding', '--reveal-race-files', '--history', '--html', '--write-baseline'],
-]);
+const flagsExcludedFromVerify = new Set(
+  [...Object.keys({ ...labOptions.race, ...labOptions.drill }), 'write-baseline']
+    .filter((id) => !(id in reproductionOptions) && !['shard', 'time-budget', 'verbose'].includes(id))
+    .map((id) => `--${id}`),
+);
 
 /** Filters the combined race and drill arguments for `verify`. A flag with the same value in both is passed once. */
 export function verifyArguments(args: readonly string[]): readonly string[] {

@@ -1,28 +1,31 @@
 /** Chooses the files that *Verify my fix* runs. A failure without a file gets one, if the user agrees. */
 import { type ExtensionContext, type TestItem, Uri, ViewColumn, window, workspace } from 'vscode';
+import { isLocalStateDrill } from '../../../core/lab/two-nodes';
 import { isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import type { ShownRace } from '../../webview/race/messages';
 import { unsavedDrillFile } from '../drill/presenter';
+import type { LabCli } from '../lab/cli';
+import { agreesToVerify } from '../lab/consent';
 import { labFileUri, saveLabFile } from '../lab/save';
-import { childrenOf, isFileBacked, rootOf } from '../lab/tree';
+import { childrenOf, isFileBacked, kindOf, projectOf, rootOf, withDescendants } from '../lab/tree';
 import { exists } from '../workspace/folders';
 import { chooseAmong } from '../workspace/projects';
 
 export type FindTestItem = (id: string) => Promise<TestItem | undefined>;
 
-/** Returns the test item to verify for a failure's page. Returns an empty list if the user declines, or after showing an error. */
+/** Returns the test items to verify for a failure's page. Returns an empty list if the user declines, or after showing an error. */
 export async function targetsOfPage(
-  context: ExtensionContext,
+  { context, cli, itemWith }: { readonly context: ExtensionContext; readonly cli: LabCli; readonly itemWith: FindTestItem },
   shown: ShownRace | ShownDrill,
-  itemWith: FindTestItem,
 ): Promise<readonly TestItem[]> {
   const item = await itemWith(shown.item);
+  if (item && kindOf(item) === 'twoNodes') return [item, ...filesOf(projectOf(item))];
   const written = [item, item?.parent].find((each) => each && isFileBacked(each));
   // The other drills of a drafted file check that the fix breaks nothing.
   if (written) return [isShownDrill(shown) && written.parent && isFileBacked(written.parent) ? written.parent : written];
   const { tool, name, file } = isShownDrill(shown)
-    ? { tool: 'drill', name: shown.picture.name, file: unsavedDrillFile(context, shown.item) }
-    : { tool: 'race', name: shown.scenario.name, file: shown.failure?.raceFile };
+    ? { tool: 'drill' as const, name: shown.picture.name, file: unsavedDrillFile(context, shown.item) }
+    : { tool: 'race' as const, name: shown.scenario.name, file: shown.failure?.raceFile };
   if (!file) {
     void window.showErrorMessage(
       `“${name}” has no ${tool} file to verify. Run it again from the Testing view, or write one in test/netsplit.`,
@@ -36,6 +39,8 @@ export async function targetsOfPage(
     const detail = `Netsplit verifies a fix by running the same file on the old code and on the new. It will write ${path}.`;
     if (!(await window.showInformationMessage(`Save this failure as a ${tool} file?`, { modal: true, detail }, 'Save and Verify')))
       return [];
+    // The question comes first, so that *Cancel* leaves no file behind.
+    if (!(await agreesToVerify(context, cli, tool === 'drill' && isLocalStateDrill(name) ? [tool, 'twoNodes'] : [tool], root))) return [];
     await saveLabFile(root, file, ViewColumn.One);
   }
   const saved = await itemWith(`file ${uri}`);
@@ -43,12 +48,20 @@ export async function targetsOfPage(
   return saved ? [saved] : [];
 }
 
-/** All race files and drill files of the chosen project. */
+const filesOf = (project: TestItem): readonly TestItem[] => childrenOf(project.children).filter(isFileBacked);
+
+/** Whether the targets are about node-local state, so that the tests run on two nodes too. */
+export const needsTwoNodes = (targets: readonly TestItem[]): boolean =>
+  targets
+    .flatMap(withDescendants)
+    .some((item) => kindOf(item) === 'twoNodes' || (kindOf(item) === 'drill' && isLocalStateDrill(item.label)));
+
+/** All race files and drill files of the chosen project. Without any, its tests on two nodes. */
 export async function targetsInProject(projects: readonly TestItem[]): Promise<readonly TestItem[]> {
   const choices = projects.map((item) => ({
     label: item.label,
     root: rootOf(item),
-    files: childrenOf(item.children).filter(isFileBacked),
+    files: filesOf(item).length > 0 ? filesOf(item) : childrenOf(item.children).filter((child) => kindOf(child) === 'twoNodes'),
   }));
   const chosen = await chooseAmong(choices);
   if (choices.length === 0 || chosen?.files.length === 0)

@@ -1,4 +1,5 @@
 /** *Verify my fix*: runs `netsplit verify`, and shows its progress and its verdict on the page of the race or drill. */
+
 import {
   CancellationTokenSource,
   commands,
@@ -11,34 +12,35 @@ import {
   Uri,
   window,
 } from 'vscode';
+import type { RunView } from '../../../core/picture/view';
 import { isShownDrill } from '../../webview/drill/messages';
 import { isShownRace } from '../../webview/race/messages';
-import { offerToAllow, type Proposal } from '../lab/blocked';
-import type { Blocked, Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
+import { saveBeforeProof } from '../edits/before-reading';
+import { offerToAllow, type Proposal, saveProposal } from '../lab/blocked';
+import type { Blocked, Invocation, LabCli, LabEvent } from '../lab/cli';
 import { canRun, confirmVerify } from '../lab/consent';
 import { fileAndLineArgument } from '../lab/jobs';
 import { verifyCommand } from '../lab/panel';
 import { progressText } from '../lab/results';
 import type { Runner } from '../lab/runner';
 import type { RunScheduler } from '../lab/runs';
-import { type ToolName, toolNames, tools } from '../lab/tools';
-import { childrenOf, projectOf, rootOf, type TestTree, toolOf, withDescendants } from '../lab/tree';
-import { saveOpenFiles } from '../lab/unsaved-files';
+import { type RunKind, toolNames, tools } from '../lab/tools';
+import { childrenOf, isFileBacked, projectOf, rootOf, type TestTree, toolOf, withDescendants } from '../lab/tree';
 import { openLine } from '../ui/panels';
-import { type FindTestItem, targetsInProject, targetsOfPage } from './targets';
-import { haveAllFilesPassed, type VerifyReport, verificationOf } from './verdict';
+import { type FindTestItem, needsTwoNodes, targetsInProject, targetsOfPage } from './targets';
+import { verificationOf } from './verdict';
 
 interface VerifyDependencies extends Pick<RunScheduler, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly controller: TestController;
   readonly tree: TestTree;
-  readonly runners: Readonly<Record<ToolName, Runner>>;
+  readonly runners: Readonly<Record<RunKind, Runner>>;
   readonly itemWith: FindTestItem;
 }
 
 interface Request {
-  /** Files, races or drills of one project. */
+  /** Files, races or drills of one project, or its tests on two nodes. */
   readonly targets: readonly TestItem[];
   readonly against: string;
   /** The id of the item whose failure the page shows. */
@@ -51,9 +53,7 @@ export function registerVerify(parts: VerifyDependencies): Disposable {
     if (!canRun(parts.cli)) return;
     await parts.tree.settled();
     const shown = isShownDrill(argument) || isShownRace(argument) ? argument : undefined;
-    const targets = shown
-      ? await targetsOfPage(parts.context, shown, parts.itemWith)
-      : await targetsInProject(childrenOf(parts.controller.items));
+    const targets = shown ? await targetsOfPage(parts, shown) : await targetsInProject(childrenOf(parts.controller.items));
     await verify(parts, { targets, against: 'HEAD', origin: shown?.item });
   });
 }
@@ -64,37 +64,41 @@ async function verify(parts: VerifyDependencies, request: Request, proposal?: Pr
   const [first] = targets;
   if (!first) return;
   const root = rootOf(first);
-  const used = toolNames.filter((tool) => targets.some((item) => toolOf(item) === tool));
+  const files = targets.filter(isFileBacked);
+  const used: RunKind[] = toolNames.filter((tool) => files.some((item) => toolOf(item) === tool));
+  if (needsTwoNodes(targets)) used.push('twoNodes');
   const settings = await confirmVerify(context, cli, used, root, proposal);
-  if (!settings || !(await saveOpenFiles(root))) return;
+  if (!settings || !(await saveBeforeProof(root))) return;
 
   const name = `Verify my fix: ${targets.length === 1 ? first.label : projectOf(first).label}`;
   const cancellation = new CancellationTokenSource();
   const { token } = cancellation;
-  const page = runners[toolOf(first)].track({ name, tab: tools[toolOf(first)].tab, cancellation });
+  const kind = isFileBacked(first) ? toolOf(first) : 'twoNodes';
+  const page = runners[kind].track({ name, roots: [root], tab: tools[kind].tab, cancellation });
   // The test run holds the output, and lets the Testing view cancel too.
   const run = controller.createTestRun(new TestRunRequest(targets), name);
   run.token.onCancellationRequested(() => cancellation.cancel());
   const cancelWhileQueued = token.onCancellationRequested(() => page.end());
   const write = (text: string) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'));
 
-  function conclude(result: VerifyReport | string): void {
-    if (typeof result === 'string') {
-      write(result);
-      page.conclude({ text: `Could not verify: ${result}` });
+  function conclude(result: RunView | string): void {
+    if (typeof result === 'string' || !result.comparison) {
+      const why = typeof result === 'string' ? result : result.verdict;
+      write(why);
+      page.conclude({ text: `Could not verify: ${why}` });
       return;
     }
-    const verification = verificationOf(result);
-    write([result.conclusion, ...verification.reasons.map(({ message }) => message)].join('\n  '));
-    if (result.verdict === 'fixed' && haveAllFilesPassed(result)) {
+    const verification = verificationOf(result, result.comparison);
+    write([result.verdict, ...verification.reasons.map(({ message }) => message)].join('\n  '));
+    if (verification.verdict === 'fixed' && result.comparison.haveAllFilesPassed) {
       const passed = targets.flatMap(withDescendants);
       for (const item of passed) if (item.children.size === 0) run.passed(item);
       for (const tool of used) runners[tool].forget((id) => id === origin || passed.some((item) => item.id === id));
     }
-    page.conclude({ text: result.conclusion, verification }, (message, column) =>
+    page.conclude({ text: result.verdict, verification }, (message, column) =>
       message.type === 'open-reason'
         ? openLine(Uri.joinPath(root, message.path), message.line, column)
-        : verifyAgainstOtherCommit(parts, request),
+        : (message.type === 'verify-again' ? verify : verifyAgainstOtherCommit)(parts, request),
     );
   }
 
@@ -104,11 +108,19 @@ async function verify(parts: VerifyDependencies, request: Request, proposal?: Pr
       // Formatting on save may have moved the line of a target.
       await tree.settled();
       if (token.isCancellationRequested) return;
-      const args = [...targets.map(fileAndLineArgument), `--against=${against}`, ...settings.args];
+      const args = [
+        ...files.map(fileAndLineArgument),
+        ...(used.includes('twoNodes') ? ['--from-tests'] : []),
+        `--against=${against}`,
+        ...settings.args,
+      ];
       const blocked: Blocked[] = [];
       const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write }, blocked);
-      if (!token.isCancellationRequested) conclude(result);
-      void offerToAllow(root, blocked, (proposed) => verify(parts, request, proposed));
+      if (!token.isCancellationRequested) {
+        conclude(result);
+        await saveProposal(root, proposal);
+      }
+      void offerToAllow(blocked, page, (proposed) => verify(parts, request, proposed));
     });
   } finally {
     page.end();
@@ -123,20 +135,20 @@ function runCli(
   { token }: CancellationTokenSource,
   { report, write }: Readonly<Record<'report' | 'write', (text: string) => void>>,
   blocked: Blocked[],
-): Thenable<VerifyReport | string> {
+): Thenable<RunView | string> {
   return window.withProgress({ location: ProgressLocation.Window, title: 'Verify' }, async (progress) => {
-    let result: VerifyReport | string = '';
+    let result: RunView | string = '';
     const tell = (message: string): void => {
       progress.report({ message });
       report(message);
     };
-    const handle = (event: LabEvent<ScenarioResult, VerifyReport>): void => {
+    const handle = (event: LabEvent): void => {
       if (event.type === 'message') write(event.text);
-      if (event.type === 'message' && !event.text.startsWith('This runs')) tell(event.text);
+      if (event.type === 'message' && !event.isAnnouncement) tell(event.text);
       if (event.type === 'progress') tell(progressText(event));
       if (event.type === 'blocked' || event.type === 'refused') blocked.push(event);
       if (event.type === 'error') result = event.message;
-      if (event.type === 'report') result = event;
+      if (event.type === 'report') result = event.view;
     };
     tell('Starting');
     await cli.run(invocation, handle, token);

@@ -1,8 +1,10 @@
 /** Writes sections to a folder's knowledge base (a Markdown file), as undoable editor edits. */
 
-import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
+import { commands, languages, RelativePattern, type TextDocument, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 import { type ByteOrderMark, decodeLossy, decodeText, isUtf16, withMark } from '../../../core/text/encoding';
-import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
+import { knowledgeBasePaths, plainTitleOf, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
+import { changeFiles } from '../edits/apply';
+import { isSameText } from '../edits/changes';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 
@@ -39,11 +41,18 @@ export async function writeSectionInChosenFolder(section: Section): Promise<Outc
   return folder && writeSection(section, folder);
 }
 
-/** Adds or updates a section in this folder's knowledge base. Errors are returned as a failed outcome. */
-export async function writeSection(section: Section, folder: WorkspaceFolder): Promise<Outcome> {
+/**
+ * Adds or updates a section in this folder's knowledge base. Errors are returned as a failed outcome. Unless the caller has settled that it
+ * `mayReplace` a section, this asks, since the stored one may be about another project. Returns undefined if the user declines.
+ */
+export async function writeSection(section: Section, folder: WorkspaceFolder, { mayReplace = false } = {}): Promise<Outcome | undefined> {
   try {
     const file = await knowledgeBaseOf(folder);
     const shown = workspace.asRelativePath(file, false);
+    const replaces = !mayReplace && upsert((await knowledgeBaseText(folder)) ?? '', section).outcome === 'replaced';
+    const detail = `${shown} has another version of it.`;
+    if (replaces && !(await window.showWarningMessage(`Replace “${plainTitleOf(section)}”?`, { modal: true, detail }, 'Replace')))
+      return undefined;
     return (await exists(file)) ? await updateKnowledgeBase(file, shown, section) : await createKnowledgeBase(file, shown, section);
   } catch (error) {
     return { done: false, text: error instanceof Error ? error.message : String(error) };
@@ -51,14 +60,12 @@ export async function writeSection(section: Section, folder: WorkspaceFolder): P
 }
 
 async function createKnowledgeBase(file: Uri, shown: string, section: Section): Promise<Outcome> {
-  const edit = new WorkspaceEdit();
-  edit.createFile(file, { contents: new TextEncoder().encode(upsert('', section).text) });
-  if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not create ${shown}.` };
-  return { done: true, text: `Created ${shown} with “${titleOf(section)}”.`, file };
+  await changeFiles([{ uri: file, before: undefined, text: upsert('', section).text }], { saving: 'asked' });
+  return { done: true, text: `Created ${shown} with “${plainTitleOf(section)}”.`, file };
 }
 
 function describeUpsert({ outcome, notes }: UpsertResult, section: Section, shown: string): string {
-  const title = `“${titleOf(section)}”`;
+  const title = `“${plainTitleOf(section)}”`;
   const sentences = {
     appended: `Added ${title} to ${shown}.`,
     replaced: `Updated ${title} in ${shown}.`,
@@ -71,27 +78,23 @@ async function updateKnowledgeBase(file: Uri, shown: string, section: Section): 
   const stored = decodeText(await readRegularFile(file));
   if ('reason' in stored) return { done: false, text: `${shown} was not changed: it is ${stored.reason}.`, file };
   const document = await workspace.openTextDocument(file);
+  if (isReadOnlyBySetting(document))
+    return { done: false, text: `${shown} was not changed: files.readonlyInclude makes it read-only.`, file };
   const unsaved = document.isDirty;
-  if (!unsaved) {
-    // The editor's copy may be stale if another program has changed the file.
-    if (normalizeText(stored.text) !== normalizeText(document.getText()))
-      return { done: false, text: concurrentChangeMessage(shown), file };
-    // Bypass the editor, which would normalise mixed line endings, and keep UTF-16.
-    if (hasMixedLineEndings(stored.text) || isUtf16(stored.bom))
-      return await updateKnowledgeBaseOnDisk(file, shown, stored.text, stored.bom, section);
+  // Bypass the editor if it has not yet read another program's change, would normalise mixed line endings, or would not keep UTF-16.
+  const isStale = normalizeText(stored.text) !== normalizeText(document.getText());
+  if (!unsaved && (isStale || hasMixedLineEndings(stored.text) || isUtf16(stored.bom)))
+    return await updateKnowledgeBaseOnDisk(file, shown, stored.text, stored.bom, section);
+  const before = document.getText();
+  const result = upsert(before, section);
+  const outcome = { done: true, text: describeUpsert(result, section, shown), file };
+  if (result.edits.length === 0) return outcome;
+  try {
+    await changeFiles([{ uri: file, before, text: result.text }], { saving: 'asked' });
+    return outcome;
+  } catch (error) {
+    if (unsaved || !isSameText(document.getText(), result.text)) throw error;
   }
-  const result = upsert(document.getText(), section);
-  const { edits } = result;
-  const said = describeUpsert(result, section, shown);
-  if (edits.length === 0) return { done: true, text: said, file };
-  const edit = new WorkspaceEdit();
-  edit.set(
-    file,
-    edits.map(({ range, newText }) => new TextEdit(new Range(document.positionAt(range.start), document.positionAt(range.end)), newText)),
-  );
-  if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not edit ${shown}.`, file };
-  if (unsaved) return { done: true, text: `${said} The file has other unsaved changes, so save it yourself.`, file };
-  if (await document.save()) return { done: true, text: said, file };
   await window.showTextDocument(document, { preview: false });
   await commands.executeCommand('workbench.action.files.revert');
   return {
@@ -99,6 +102,17 @@ async function updateKnowledgeBase(file: Uri, shown: string, section: Section): 
     text: `Could not save ${shown}. It may be read-only, or another program may have changed it.`,
     file,
   };
+}
+
+/** VS Code enforces these settings only in its editor, which a write to the disk bypasses. */
+function isReadOnlyBySetting(document: TextDocument): boolean {
+  const folder = workspace.getWorkspaceFolder(document.uri);
+  const isIn = (setting: string) =>
+    Object.entries(workspace.getConfiguration('files', document).get<object>(setting) ?? {}).some(
+      ([glob, isOn]) =>
+        isOn && languages.match([{ pattern: glob }, ...(folder ? [{ pattern: new RelativePattern(folder, glob) }] : [])], document) > 0,
+    );
+  return isIn('readonlyInclude') && !isIn('readonlyExclude');
 }
 
 async function updateKnowledgeBaseOnDisk(
@@ -129,12 +143,11 @@ function hasMixedLineEndings(text: string): boolean {
   return new Set(text.match(/\r\n|\r|\n/g)).size > 1 || /\r(?!\n)/.test(text);
 }
 
-function titleOf({ heading }: Section): string {
-  return heading.replace(/^#+\s*/, '');
-}
-
 /** The whole text of the folder's knowledge base; undefined where there is none. */
 export async function knowledgeBaseText(folder: WorkspaceFolder): Promise<string | undefined> {
   const file = await knowledgeBaseOf(folder);
-  return (await exists(file)) ? (await workspace.openTextDocument(file)).getText() : undefined;
+  if (!(await exists(file))) return undefined;
+  const document = await workspace.openTextDocument(file);
+  // A saved document follows the disk with a delay.
+  return document.isDirty ? document.getText() : decodeLossy(await readRegularFile(file));
 }

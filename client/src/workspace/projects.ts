@@ -1,15 +1,13 @@
 /** Finds the workspace's Mix projects, and the one that a command is for: the active file's, else the only one, else the user's choice. */
 import { FileType, type QuickPickItem, RelativePattern, Uri, window, workspace } from 'vscode';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
-import { decodeLossy } from '../../../core/text/encoding';
-import { readRegularFile } from './files';
+import type { ScriptOutline } from '../../../core/workspace/protocol';
 import { chooseFolder, mixFolderAbove, pathWithin } from './folders';
+import { outlineAt } from './scripts';
 
 export interface Manifest {
   readonly root: Uri;
-  readonly text: string;
-  /** The `apps_path` of an umbrella. */
-  readonly apps: string | undefined;
+  readonly outline: ScriptOutline | undefined;
 }
 
 export const excludedFoldersGlob = '**/{deps,_build,node_modules,.*}/**';
@@ -21,13 +19,13 @@ export const mixFileIn = (root: Uri): Uri => Uri.joinPath(root, 'mix.exs');
 
 export const labelOf = (root: Uri): string => workspace.asRelativePath(mixFileIn(root), true).replace(/\/mix\.exs$/, '');
 
-export async function readManifest(file: Uri): Promise<Manifest> {
-  const text = await readRegularFile(file).then(decodeLossy, () => '');
-  return { root: Uri.joinPath(file, '..'), text, apps: /\bapps_path: *"([^"]+)"/.exec(text)?.[1] };
-}
+export const readManifest = async (file: Uri): Promise<Manifest> => ({ root: Uri.joinPath(file, '..'), outline: await outlineAt(file) });
 
-export const isUmbrellaChildOf = ({ root }: Pick<Manifest, 'root'>, outer: Manifest): boolean =>
-  outer.apps !== undefined && Uri.joinPath(outer.root, outer.apps, 'mix.exs').path === Uri.joinPath(root, '../mix.exs').path;
+export function isUmbrellaChildOf({ root }: Pick<Manifest, 'root'>, outer: Manifest): boolean {
+  // A `mix.exs` that is not read is taken to follow the convention.
+  const apps = outer.outline ? outer.outline.appsPath : 'apps';
+  return apps !== undefined && Uri.joinPath(outer.root, apps, 'mix.exs').path === Uri.joinPath(root, '../mix.exs').path;
+}
 
 const isChildOrFixtureOf = (inner: Manifest, outer: Manifest): boolean =>
   isUmbrellaChildOf(inner, outer) || /(?:^|\/)(?:test|priv)\//.test(pathWithin(outer.root, inner.root) ?? '');

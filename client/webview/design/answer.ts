@@ -97,6 +97,7 @@ function actions(page: DecidedPage): TemplateResult {
     html`<vscode-button id=${id} ?secondary=${trial !== undefined} @click=${click}>${text}</vscode-button>`;
   return html`<div class="actions">
     ${hasFiles ? button('create', 'Create the files', page.createFiles) : nothing}
+    ${view.isPreparing ? html`<span class="note" role="status">Fitting the files to your project…</span>` : nothing}
     ${trialButton(page)}
     ${hasFiles ? linkButton(page, 'Save the decision', save) : button('save', 'Save the decision', () => ask(save))}
     <span>${linkButton(page, 'Simulate a partition', { type: 'simulate', answers })} ${simulated?.option === selected.option ? nothing : standIn}</span>
@@ -113,7 +114,7 @@ function decisionTab(page: DecidedPage): TemplateResult {
     <div>
       ${tradeOffFigure(page)}
       <ul class="plain scores">
-        ${scoreListItem(selected)} ${rival ? scoreListItem(rival, rivalLabel) : nothing}
+        ${scoreListItem(selected)} ${rival ? scoreListItem(rival, rivalLabel, rival.why) : nothing}
         ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
       </ul>
     </div>
@@ -134,6 +135,7 @@ function keptAnswersView(kept: readonly string[]): TemplateResult {
   return html`<p>${unmigratedAnswersExplanation}</p><ul>${kept.map((answer) => html`<li><code>${answer}</code></li>`)}</ul>`;
 }
 
-function scoreListItem({ name, score, why }: ConsideredOption, before = ''): TemplateResult {
+/** The selected option's reason is in the page's header. */
+function scoreListItem({ name, score }: ConsideredOption, before = '', why = ''): TemplateResult {
   return html`<li><span class="score"><strong>${score}</strong>/10</span> <span>${before}<strong>${prose(name)}</strong>. ${prose(why)}</span></li>`;
 }

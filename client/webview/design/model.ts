@@ -13,7 +13,7 @@ export interface ViewState {
   readonly notice?: string | undefined;
   /** Where and when the reopened decision was saved. It is cleared together with `notice`. */
   readonly saved?: string | undefined;
-  /** Identifies the saved decision that the page was opened from. Saving replaces that one without asking. */
+  /** Identifies the saved decision that the page was opened from. Saving replaces that one without asking, unless it has changed. */
   readonly origin?: string | undefined;
   /** The questions that were answered for an earlier use case. They do not count towards the limit of questions. */
   readonly carried?: readonly string[] | undefined;
@@ -21,6 +21,8 @@ export interface ViewState {
   readonly creating?: string | undefined;
   /** Set until the next change after *Create the files*. VS Code unloads the page behind the preview, so the page restores the focus itself. */
   readonly isAtCreate?: boolean | undefined;
+  /** Set while the extension prepares the preview of the files. */
+  readonly isPreparing?: boolean | undefined;
   /** The id of the open tab. */
   readonly tab?: string | undefined;
   /** The path of the generated file that is shown. */

@@ -33,6 +33,8 @@ export function startDesignPage(root: HTMLElement): void {
       update(situation, { isAtCreate: view.isAtCreate });
     }
     if (message.type === 'code' && planned.receive(message.id, message.code)) show();
+    if (message.type === 'origin') update(situation, { origin: message.origin });
+    if (message.type === 'prepared') update(situation, { isPreparing: undefined, isAtCreate: view.isAtCreate });
     if (message.type === 'trials') {
       trials = message.trials;
       show();
@@ -76,6 +78,7 @@ export function startDesignPage(root: HTMLElement): void {
       ...(next !== situation && { notice: undefined, saved: undefined, creating: undefined }),
       ...change,
     };
+    if (JSON.stringify(next) !== JSON.stringify(situation)) line.say({ type: 'answered' });
     situation = next;
     line.saveState({
       answers: situation,
@@ -165,7 +168,7 @@ export function startDesignPage(root: HTMLElement): void {
     if (clickedFor !== undefined && clickedFor !== design) root.querySelector<HTMLElement>('h1')?.focus();
     else if (risky) openQuestion(risky, design);
     else {
-      update(situation, { isAtCreate: true });
+      update(situation, { isAtCreate: true, isPreparing: true });
       void focusCreateButton();
       line.say({ type: 'create-files', answers: decision.situation });
     }

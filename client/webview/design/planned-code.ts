@@ -1,4 +1,6 @@
-/** Gets the code for a project from the extension, because fitting it takes a parser. */
+/** Gets the code from the extension, because fitting it to a project and formatting it take a parser. */
+import { once } from '../../../core/incremental/reads';
+import { longLinesIn } from '../../../design/code/syntax';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
 import { codeForSelection, withoutFiles } from '../../../design/show/report';
@@ -9,16 +11,18 @@ export class PlannedCode {
 
   constructor(private readonly say: (message: ToExtension) => void) {}
 
-  /** Until the answer for exactly this decision and project is there, returns code that is fitted to nothing, with `isPlanning`. */
+  /** Until the answer for exactly this decision and project is there, returns code that is fitted to nothing, and has no line breaks for long names. */
   for(decision: Decision, project: ProjectFacts): { readonly code: GeneratedCode; readonly isPlanning: boolean } {
-    if (project.files.size === 0) return { code: codeForSelection(decision, project), isPlanning: false };
+    const own = once(() => codeForSelection(decision, withoutFiles(project)));
+    const hasFiles = project.files.size > 0;
+    if (!hasFiles && own().files.every(({ text }) => longLinesIn(text).length === 0)) return { code: own(), isPlanning: false };
     const answers = JSON.stringify(decision.situation);
     if (this.asked?.answers !== answers || this.asked.project !== project) {
       this.asked = { id: crypto.randomUUID(), answers, project };
       this.say({ type: 'plan', id: this.asked.id, answers: decision.situation });
     }
     const { code } = this.asked;
-    return { code: code ?? codeForSelection(decision, withoutFiles(project)), isPlanning: !code };
+    return { code: code ?? own(), isPlanning: !code && hasFiles };
   }
 
   /** Returns false for the answer to an earlier question. */

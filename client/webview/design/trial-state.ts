@@ -2,6 +2,7 @@
 import type { Measurement, Status } from '../../../core/picture/types';
 import type { Decision } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
+import type { NextStepText } from '../next-step';
 
 export interface TrialSubject {
   /** The generated drill file, relative to the project. */
@@ -26,11 +27,15 @@ export interface TrialRun {
   readonly text: string;
   /** The drills that have finished. */
   readonly drills: readonly TrialDrill[];
+  readonly startedAt: number;
+  readonly step?: NextStepText;
 }
 
 /** A drill file that the wizard created, and its last run from the wizard in this window. */
 export interface Trial extends TrialSubject {
   readonly run?: TrialRun | undefined;
+  /** Why the run no longer belongs to the project's files. */
+  readonly outdated?: string | undefined;
 }
 
 /** Undefined if the option's code has no drill file. */

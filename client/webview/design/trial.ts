@@ -2,8 +2,9 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
 import type { Status } from '../../../core/picture/types';
-import { linkButton, toneIcon } from '../parts';
+import { linkButton, outdatedNotice, toneIcon } from '../parts';
 import { prose } from '../prose';
+import { nextStepCallout } from '../run-status';
 import type { DecidedPage } from './model';
 import { contradictsDesign, measuredLayoutOf } from './partition-layout';
 import { isRunning, type TrialDrill, type TrialRun } from './trial-state';
@@ -17,9 +18,12 @@ export function trialButton({ trial, ask }: DecidedPage): TemplateResult | typeo
 }
 
 export function trialView(page: DecidedPage): TemplateResult | typeof nothing {
-  const run = page.trial?.run;
+  const { trial, ask } = page;
+  const run = trial?.run;
   if (!run) return nothing;
   return html`<section class="trial ${run.state === 'error' ? 'callout bad' : 'card'}" aria-label="Test on real nodes">
+    ${trial.outdated ? outdatedNotice(trial.outdated) : nothing}
+    ${run.step ? nextStepCallout(run.step, (button) => ask({ type: 'take-trial-step', text: trial.path, button })) : nothing}
     <p><span role="status">${prose(statusText(page, run))}</span> ${linkButton(page, 'Show output', { type: 'show-output' })}</p>
     ${run.drills.map((drill) => drillView(page, drill))}
   </section>`;

@@ -1,6 +1,8 @@
 /** The diagnosis page's other sections: how the cluster forms, the probe, investigation steps, and open questions. */
+
 import { html, nothing, type TemplateResult } from 'lit';
 import type { DeploymentRow } from '../../../core/project/formation/model';
+import type { Observation } from '../../../doctor/diagnosis';
 import type { DeploymentRows, Guide } from '../../../doctor/investigation';
 import { probeCommands } from '../../../doctor/probe-commands';
 import { linkButton, section } from '../parts';
@@ -83,13 +85,9 @@ export function guideView({ steps, verify, prevent }: Guide, isOpen: boolean): T
 }
 
 export function openQuestionsView(page: Page): TemplateResult | typeof nothing {
-  const { unknown, source } = page.investigation.diagnosis;
+  const { unknown, toCheck, source } = page.investigation.diagnosis;
   if (unknown.length === 0) return nothing;
-  const item = (text: string) => {
-    // Entries about a project file start with `path:line: `, which becomes a link.
-    const [lead = '', path, line] = /^([\w./-]+):(\d+): /.exec(text) ?? [];
-    return html`<li>${proseWithPlaceholders(text.slice(lead.length))} ${path ? placeLink(page, { path, line: Number(line) }) : nothing}</li>`;
-  };
-  const list = html`<ul>${unknown.map(item)}</ul>`;
+  const entries: readonly Observation[] = toCheck ?? unknown.map((text) => ({ text }));
+  const list = html`<ul>${entries.map(({ text, place }) => html`<li>${proseWithPlaceholders(text)} ${place ? placeLink(page, place) : nothing}</li>`)}</ul>`;
   return source === 'project' ? foldedSection(`To check (${unknown.length})`, list) : section('What is unknown', list);
 }

@@ -12,6 +12,10 @@ export interface ShownInvestigation {
   readonly files?: Readonly<Record<string, string>>;
   /** The URIs of the logs, keyed by the `file` name in the evidence. A single log has the key ''. */
   readonly logs?: Readonly<Record<string, string>>;
+  /** When the project's files were read. */
+  readonly readAt?: number;
+  /** Why it no longer belongs to those files. The page sets it. */
+  readonly outdated?: string | undefined;
 }
 
 /** Increment when `ShownInvestigation` changes. A page persisted in another format is closed instead of restored. */

@@ -3,7 +3,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { cannotTellOpening, type Likelihood, tiedCausesWarning } from '../../../doctor/diagnosis';
 import type { Investigation } from '../../../doctor/investigation';
-import { eyebrow, linkButton, title } from '../parts';
+import { eyebrow, linkButton, outdatedNotice, title } from '../parts';
 import { prose } from '../prose';
 import { startResultPage } from '../result-page';
 import { causesView } from './causes';
@@ -20,7 +20,7 @@ export function startDiagnosisPage(root: HTMLElement): void {
     type: 'investigation',
     isShown: isShownInvestigation,
     // Keyed, so that a new result does not inherit the previous one's expanded sections.
-    view: (shown, ask) => keyed(shown, pageView({ ...shown, ask })),
+    view: (shown, ask) => keyed(shown.investigation, pageView({ ...shown, ask })),
     arrivesUnasked: false,
   });
 }
@@ -45,6 +45,7 @@ function pageView(page: Page): TemplateResult {
         <vscode-button secondary @click=${() => ask({ type: 'open-markdown' })}>Open as Markdown</vscode-button>
         <vscode-button secondary @click=${() => ask({ type: 'diagnose' })}>${isSymptom ? 'Diagnose a log…' : 'Diagnose again…'}</vscode-button>
       </div>
+      ${outdatedNotice(page.outdated)}
     </header>
     <div class="panes ${nodes.length + deployments.length > 0 && !needsProbe ? 'two' : ''}">
       <div class="findings">${causes.length > 0 ? causesView(page) : missingFactsView(page)}${openQuestionsView(page)}</div>

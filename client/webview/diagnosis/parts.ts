@@ -1,9 +1,10 @@
 /** Components shared by the views of the diagnosis page. Strings are rendered as text, never as HTML. */
+
 import { html, type TemplateResult } from 'lit';
+import { forEditor } from '../../../core/lab/advice';
 import { splitAtPlaceholders } from '../../../doctor/placeholders';
 import type { ToExtension } from '../messages';
 import { linkButton } from '../parts';
-import { rewordForEditor } from '../wording';
 import type { DiagnosisRequest, ShownInvestigation } from './messages';
 
 export interface Page extends ShownInvestigation {
@@ -19,7 +20,7 @@ export function placeLink(page: Page, { path, line }: { readonly path: string; r
 
 /** Like `prose`, but also wraps the placeholders inside code spans in `<var>`. */
 export function proseWithPlaceholders(text: string): readonly unknown[] {
-  return rewordForEditor(text)
+  return forEditor(text)
     .split('`')
     .map((part, index) => (index % 2 === 1 ? html`<code>${markPlaceholders(part)}</code>` : part));
 }

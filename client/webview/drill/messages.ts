@@ -1,19 +1,13 @@
 /** Messages between the drill page and the extension. */
 import type { Picture } from '../../../core/picture/types';
-import { isOpenPlace, type OpenPlace } from '../messages';
+import { isOpenPlace, type OpenPlace, type ResultOrigin } from '../messages';
 
 export type { Picture };
 
 /** The drill page's data. Persisted across window reloads. */
-export interface ShownDrill {
+export interface ShownDrill extends ResultOrigin {
   readonly format: typeof pageStateVersion;
-  /** URI of the project's folder. */
-  readonly root: string;
-  /** The id of the drill's item in the Testing view. Empty for a saved history without a drill file. */
-  readonly item: string;
   readonly picture: Picture;
-  /** Set if the page shows an older run. Explains why the latest run did not replace it. */
-  readonly outdated?: string;
 }
 
 /** Increment when `ShownDrill` changes. A page persisted in another format is closed instead of restored. */

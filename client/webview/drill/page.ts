@@ -1,11 +1,8 @@
-/** The page of a drill: its picture, with links to the code and buttons to run it again and to explore. */
-import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
 import { bodyOf, errorsFirst, headerOf, type PageHost } from '../../../core/picture/page';
 import type { PossibleCause } from '../../../core/picture/types';
 import { escapeXml } from '../../../core/text/svg';
-import { outdatedNotice, verifyButton } from '../parts';
-import { startResultPage } from '../result-page';
+import { type PageParts, startLabPage, verifyButton } from '../lab/page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
 const linkRenderers: PageHost = {
@@ -24,47 +21,24 @@ function linkButton(text: string, request: DrillRequest): string {
   return `<button type="button" class="link" ${requestAttribute(request)}>${escapeXml(text)}</button>`;
 }
 
-export function startDrillPage(root: HTMLElement): void {
-  startResultPage(root, {
-    type: 'drill',
-    isShown: isShownDrill,
-    view: pageView,
-    arrivesUnasked: true,
-  });
-}
+export const startDrillPage = (root: HTMLElement): void =>
+  startLabPage(root, { type: 'drill', isShown: isShownDrill, isRequest: isDrillRequest, partsOf });
 
 /** `unsafeHTML` is safe here, because `core/picture` escapes all text from the drill. */
-function pageView(
-  { picture, item, outdated }: ShownDrill,
-  ask: (request: DrillRequest) => void,
-  isRunning: boolean,
-  assistantButton: TemplateResult | undefined,
-): TemplateResult {
-  const follow = ({ target }: Event): void => {
-    const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
-    if (isDrillRequest(request)) ask(request);
-  };
+function partsOf({ picture, item }: ShownDrill): PageParts<DrillRequest> {
   const canExplore = picture.status === 'survived' && !picture.isExplored;
   const fixable = errorsFirst(picture).flatMap(({ possibleCauses = [] }) => possibleCauses.filter(({ hasEdit }) => hasEdit));
   const [cause] = fixable;
   const hasChoice = new Set(fixable.map((each) => requestAttribute(fixRequest(each)))).size > 1;
-  const buttons = [
-    ...(cause ? [html`<vscode-button @click=${() => ask(fixRequest(cause))}>Apply the fix…</vscode-button>`] : []),
-    ...(picture.status === 'failed' && item !== '' ? [verifyButton(ask, isRunning)] : []),
-    ...(picture.failures.length > 0 && assistantButton ? [assistantButton] : []),
-    ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
-    ...(item === ''
-      ? []
-      : [
-          html`<vscode-button ?secondary=${canExplore || cause !== undefined} ?disabled=${isRunning} @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`,
-        ]),
-  ];
-  return html`<main class="page drill" @click=${follow}>
-    <header>
-      ${unsafeHTML(headerOf(picture, linkRenderers))}
-      ${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}
-      ${outdatedNotice(isRunning ? undefined : outdated)}
-    </header>
-    ${unsafeHTML(bodyOf(picture, hasChoice ? { ...linkRenderers, fix: fixButton } : linkRenderers))}
-  </main>`;
+  return {
+    heading: unsafeHTML(headerOf(picture, linkRenderers)),
+    buttons: [
+      cause && { label: 'Apply the fix…', request: fixRequest(cause), isPrimary: true },
+      picture.status === 'failed' && item !== '' && verifyButton,
+      picture.failures.length > 0 && 'assistant',
+      canExplore && { label: 'Explore the application', request: { type: 'explore' }, isPrimary: true },
+      item !== '' && { label: 'Run again', request: { type: 'run-drill' }, isPrimary: !canExplore && !cause, startsRun: true },
+    ],
+    sections: unsafeHTML(bodyOf(picture, hasChoice ? { ...linkRenderers, fix: fixButton } : linkRenderers)),
+  };
 }

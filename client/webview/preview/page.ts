@@ -24,8 +24,10 @@ export interface PreviewText {
   /** What to do after applying, in order. */
   readonly steps?: readonly string[];
   readonly checklist?: Checklist;
-  /** Whether applying also saves the files. */
-  readonly saves: boolean;
+  /** The URI of the project, for the links to the wizard. */
+  readonly project?: string | undefined;
+  /** Says which files *Apply* saves. */
+  readonly saveNote: string;
 }
 
 export interface PreviewConflict {
@@ -55,7 +57,7 @@ scrollTo(0, api.getState()?.top ?? 0);
 onscroll = () => api.setState({ top: scrollY });`;
 
 export function previewPage(
-  { title, conflicts = [], offersRace = false, caveats, warnings = [], steps = [], checklist = [], saves }: PreviewText,
+  { title, conflicts = [], offersRace = false, caveats, warnings = [], steps = [], checklist = [], saveNote, project }: PreviewText,
   files: readonly PreviewFile[],
   nonce: string,
 ): string {
@@ -65,7 +67,7 @@ export function previewPage(
     ...(created > 0 ? [countWithNoun(created, 'new file')] : []),
   ];
   const applyTitle = conflicts.length > 0 ? applyAnywayTitle : 'Apply';
-  const caveat = caveats.map((each) => `<p>${withWizardLinks(proseToHtml(each))}</p>`).join('');
+  const caveat = caveats.map((each) => `<p>${withWizardLinks(proseToHtml(each), project)}</p>`).join('');
   // Changes to the user's own code come first: they are short, and would be lost below the new files.
   const ordered = [...files].sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
   return pageDocument({
@@ -75,7 +77,7 @@ export function previewPage(
     body: `<h1>${proseToHtml(title)}</h1>${conflictsSection(conflicts, offersRace)}<header>
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">${applyTitle} <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
-<span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
+<span class="quiet">${amounts.join(', ')}. ${escapeXml(saveNote)}</span></div></header>
 <main>${warningsSection(warnings)}${checklistSection(checklist)}${stepsSection(steps)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
 }
@@ -87,16 +89,16 @@ function conflictsSection(conflicts: readonly PreviewConflict[], offersRace: boo
       `<li><p><a id="${conflictId(index)}" href="#">${escapeXml(place)}</a> ${proseToHtml(message)}</p><code class="line">${escapeXml(code)}</code></li>`,
   );
   const race =
-    '<p><a id="race" href="#">Let a race judge this edit…</a> <span class="quiet">Run the race file that opens, then choose “Find a fix”.</span></p>';
+    '<p><a id="race" href="#">Let a race judge this edit…</a> <span class="quiet">This saves a race file. Run it, then choose “Find a fix”.</span></p>';
   const lead = `Check or change ${conflicts.length === 1 ? 'this line' : 'these lines'}, or the edit may be wrong.`;
   const heading = `<h2>${countWithNoun(conflicts.length, 'conflict')} <span class="quiet">${lead}</span></h2>`;
   return `<section class="after conflicts" aria-label="Conflicts">${heading}<ol>${items.join('')}</ol>${offersRace ? race : ''}</section>`;
 }
 
 /** The command that a caveat names becomes a link to the wizard. The link's ellipsis replaces a full stop. */
-const withWizardLinks = (html: string): string =>
+const withWizardLinks = (html: string, project: string | undefined): string =>
   html.replace(/netsplit decide --kind (\w+)\.?/g, (_, kind: string) => {
-    const design: DesignArguments = { answers: { kind } };
+    const design: DesignArguments = { answers: { kind }, ...(project && { project }) };
     return `<a href="command:${designCommand}?${encodeURIComponent(JSON.stringify([design]))}">${kind === 'cluster' ? connectTitle : 'Design this…'}</a>`;
   });
 

@@ -1,55 +1,15 @@
 /** Messages between the race page and the extension. */
+
 import type { Place } from '../../../core/picture/types';
-import type { RaceFile } from '../../../core/workspace/protocol';
-import { isOpenPlace, type OpenPlace } from '../messages';
-
-export interface Step extends Partial<Place> {
-  readonly side: 'a' | 'b';
-  readonly node: string;
-  readonly label: string;
-  readonly process?: string;
-  /** Marks the point at which the first attempt's process is killed, rather than an operation. */
-  readonly dies?: true;
-  /** Two-node tests only: `role` is the step's access to the store, and `isRestart` marks a restart of both nodes. */
-  readonly role?: 'write' | 'read';
-  readonly isRestart?: boolean;
-}
-
-/** A race failure as in `--format json`, located at the stale read, or else at the write. See docs/lab/json.md. */
-export interface Failure extends Place {
-  readonly rule: string;
-  readonly severity?: string;
-  /** The write that acts on the stale read, if it is at another line. */
-  readonly write?: Place;
-  readonly message: string;
-  readonly nodes: 1 | 2;
-  /** Call `b` is the retry of call `a`. */
-  readonly isRetry?: true;
-  readonly calls: Readonly<Record<Step['side'], string>>;
-  readonly steps: readonly Step[];
-  readonly differences: readonly string[];
-  readonly raceFile?: RaceFile;
-  readonly whyNoRaceFile?: string;
-  readonly remedy?: string;
-  /**
-   * Set once the failure is reported as a finding: `confirms` lists the lint findings that it confirms, and `sameCause` other failures with
-   * the same cause.
-   */
-  readonly confirms?: readonly (Place & { readonly rule: string })[];
-  readonly sameCause?: readonly Place[];
-  /** Two-node tests only: the store that the failure is about. */
-  readonly store?: {
-    readonly name: string;
-    readonly declared?: Place;
-    readonly hasEdit: boolean;
-    readonly design?: { readonly kind: string; readonly name?: string; readonly project?: string };
-  };
-}
+import type { FailureView, ResultView } from '../../../core/picture/view';
+import { isOpenPlace, type OpenPlace, type ResultOrigin } from '../messages';
 
 /** The result of *Find a fix*. See docs/lab/json.md. */
 export interface Fix {
   readonly title?: string;
+  /** Starts with a sentence for each conflict. */
   readonly caveats?: readonly string[];
+  readonly conflicts?: readonly (Place & { readonly message: string })[];
   /** Describes the runs that proved the fix. */
   readonly proof?: string;
   /** The changed files, present only for a proven fix. `before` is null for a new file. */
@@ -72,33 +32,27 @@ export interface Fix {
 
 /** A run of the scenario that had no failure. */
 export interface NonFailingOutcome {
-  readonly status: 'passed' | 'survived' | 'info' | 'skipped' | 'inconclusive' | 'not-run';
-  readonly reason?: string;
+  readonly status: Exclude<ResultView['status'], 'failed'>;
+  readonly reason?: string | undefined;
   /** Overrides the default message for the status. */
-  readonly verdict?: string;
+  readonly verdict?: string | undefined;
   /** `tried` describes this scenario's runs; `coverage` describes what the whole run did and did not cover. */
   readonly tried: readonly string[];
   readonly coverage: readonly string[];
 }
 
 /** The race page's data. Persisted across window reloads. */
-export interface ShownRace {
+export interface ShownRace extends ResultOrigin {
   readonly format: typeof pageStateVersion;
-  /** URI of the project's folder. */
-  readonly root: string;
-  /** The id of the scenario's item in the Testing view. */
-  readonly item: string;
   readonly scenario: Partial<Place> & { readonly name: string; readonly notes: readonly string[] };
   /** Either `failure` or `outcome` is set. */
-  readonly failure?: Failure;
+  readonly failure?: FailureView;
   readonly outcome?: NonFailingOutcome;
   readonly fix?: Fix;
   /** True if there is no race file to save: a race file already declares exactly this scenario, or it is a two-node test. */
   readonly isSaved: boolean;
   /** Set if the scenario is not a race, but a test whose steps ran on two nodes. */
   readonly isTwoNodes?: true;
-  /** Set if the page shows an older run. Explains why the latest run did not replace it. */
-  readonly outdated?: string;
 }
 
 /** Increment when `ShownRace` changes. A page persisted in another format is closed instead of restored. */

@@ -2,34 +2,31 @@
  * Renders a race: a failure's interleaved steps and resulting differences, or the coverage of a run without one. Strings are rendered as
  * text, never as HTML.
  */
+
 import { html, nothing, type TemplateResult } from 'lit';
 import { callName, idleRetryLabel } from '../../../core/lab/race-calls';
 import type { Place } from '../../../core/picture/types';
+import type { FailureView, Side, StepView } from '../../../core/picture/view';
+import { hasIdleRetry } from '../../../core/picture/view-lines';
 import { capitalize } from '../../../core/text/words';
-import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, title, toneIcon, verifyButton } from '../parts';
+import { type PageParts, startLabPage, verifyButton } from '../lab/page';
+import { eyebrow, linkButton, listing, listSection, section, title, toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
-import { startResultPage } from '../result-page';
-import { type Failure, isShownRace, type NonFailingOutcome, type RaceRequest, type ShownRace, type Step } from './messages';
+import { isRaceRequest, isShownRace, type NonFailingOutcome, type RaceRequest, type ShownRace } from './messages';
 
 interface Page extends ShownRace {
-  readonly isRunning: boolean;
-  readonly assistantButton: TemplateResult | undefined;
   ask(request: RaceRequest): void;
 }
 
-export function startRacePage(root: HTMLElement): void {
-  startResultPage(root, {
-    type: 'race',
-    isShown: isShownRace,
-    view: (shown, ask, isRunning, assistantButton) => pageView({ ...shown, ask, isRunning, assistantButton }),
-    arrivesUnasked: true,
-  });
+export const startRacePage = (root: HTMLElement): void =>
+  startLabPage(root, { type: 'race', isShown: isShownRace, isRequest: isRaceRequest, partsOf });
+
+function partsOf(shown: ShownRace, ask: Page['ask']): PageParts<RaceRequest> | undefined {
+  const page = { ...shown, ask };
+  return page.failure ? failureParts(page, page.failure) : page.outcome && outcomeParts(page, page.outcome);
 }
 
-function pageView(page: Page): TemplateResult | typeof nothing {
-  if (page.failure) return failureView(page, page.failure);
-  return page.outcome ? outcomeView(page, page.outcome) : nothing;
-}
+const runAgain = { label: 'Run again', request: { type: 'run-race' } } as const;
 
 const verdicts: Readonly<Record<NonFailingOutcome['status'], string>> = {
   passed: 'Passed: nothing that was tried shows a failure.',
@@ -40,65 +37,67 @@ const verdicts: Readonly<Record<NonFailingOutcome['status'], string>> = {
   'not-run': 'Not run.',
 };
 
-function outcomeView(page: Page, { status, verdict = verdicts[status], reason, tried, coverage }: NonFailingOutcome): TemplateResult {
-  const { scenario, outdated, ask } = page;
+function outcomeParts(
+  page: Page,
+  { status, verdict = verdicts[status], reason, tried, coverage }: NonFailingOutcome,
+): PageParts<RaceRequest> {
+  const { scenario, outdated } = page;
   const tone = status === 'passed' && !outdated ? 'good' : 'caution';
   const [cause = '', ...output] = reason?.split('\n') ?? [];
-  return html`<main class="page race">
-    <header>
-      ${eyebrow('Prove', html`${page.isTwoNodes ? 'Drill' : 'Race'}${scenarioLocationLink(page)}`)}
+  const covered = coverage.filter((line) => !scenario.notes.includes(line));
+  return {
+    heading: html`${eyebrow('Prove', html`${page.isTwoNodes ? 'Drill' : 'Race'}${scenarioLocationLink(page)}`)}
       ${title(scenario.name, tone)}
       <div class="callout ${tone}" role="status"><p><strong>${verdict}</strong></p>${[capitalize(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
-      ${output.length > 0 ? listing('the output', output.join('\n').replace(/^\n+/, '')) : nothing}
-      <div class="actions"><vscode-button @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button></div>
-      ${outdatedNotice(outdated)}
-    </header>
-    ${listSection('Notes', scenario.notes, bullets)}
-    ${listSection(
-      'What the run did and did not cover',
-      coverage.filter((line) => !scenario.notes.includes(line)),
-      bullets,
-    )}
-  </main>`;
+      ${output.length > 0 ? listing('the output', output.join('\n').replace(/^\n+/, '')) : nothing}`,
+    buttons: [{ ...runAgain, isPrimary: true }],
+    sections: [listSection('Notes', scenario.notes, bullets), listSection('What the run did and did not cover', covered, bullets)],
+  };
 }
 
 function scenarioLocationLink(page: Page): TemplateResult | typeof nothing {
   return page.scenario.path === undefined ? nothing : html` · ${placeLink(page, page.scenario)}`;
 }
 
-function failureView(page: Page, failure: Failure): TemplateResult {
-  const { scenario, isSaved, outdated, ask } = page;
+const isOfTest = ({ store, test }: FailureView): boolean => Boolean(store ?? test);
+
+function failureParts(page: Page, failure: FailureView): PageParts<RaceRequest> {
+  const { scenario, isSaved } = page;
   const isInformation = failure.severity === 'info';
   const canSave = !isSaved && failure.raceFile !== undefined;
   const { store } = failure;
-  const canFix = !isInformation && store?.hasEdit !== false && !page.fix?.applied;
+  const isTest = isOfTest(failure);
+  const canFix = !isInformation && (!isTest || store?.hasEdit === true) && !page.fix?.applied;
   const hasFile = isSaved || scenario.path?.endsWith('.race.exs');
-  const canVerify = !isInformation && !page.isTwoNodes && (hasFile || canSave);
-  return html`<main class="page race">
-    <header>
-      ${eyebrow('Prove', html`${store ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${scenarioLocationLink(page)}`)}
+  const isOfDeploy = failure.rule === 'drill-state-lost-at-deploy';
+  // A page that was stored by 0.8.0 has a flag instead of the reason.
+  const { whyNoRaceFile = 'raceFileWithheld' in failure ? 'it would hold a secret' : 'the arguments cannot be written as Elixir source' } =
+    failure;
+  const canVerify = !isInformation && !isOfDeploy && (hasFile || canSave);
+  return {
+    heading: html`${eyebrow('Prove', html`${isTest ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${scenarioLocationLink(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
       <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, ${failure.isRetry ? 'through' : 'then'} the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       ${store?.declared ? html`<p>The store is ${store.name}, declared at ${placeLink(page, store.declared)}</p>` : nothing}
       ${placesLine(page, 'Confirms', failure.confirms ?? [], ({ rule }) => html`<code>${rule}</code> at `)}
-      ${placesLine(page, 'The same cause fails at', failure.sameCause ?? [], () => nothing)}
-      <div class="actions">
-        ${canFix ? html`<vscode-button ?secondary=${page.fix !== undefined} @click=${() => ask({ type: 'find-fix' })}>Find a fix</vscode-button>` : nothing}
-        ${canVerify ? verifyButton(ask, page.isRunning) : nothing}
-        ${page.assistantButton}
-        ${canSave ? html`<vscode-button secondary @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
-        ${store?.design ? html`<vscode-button secondary @click=${() => ask({ type: 'design-store' })}>Design this…</vscode-button>` : nothing}
-        <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
-      </div>
-      ${page.isTwoNodes && !isInformation ? html`<p class="note">To check your fix, choose “Run again”: it runs the tests on two nodes.</p>` : nothing}
-      ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: ${failure.whyNoRaceFile ?? 'the arguments cannot be written as Elixir source'}.</p>`}
-      ${outdatedNotice(outdated)}
-    </header>
-    ${fixView(page, failure)}
-    ${listSection(store ? 'Evidence' : 'Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution">${store ? prose(text) : html`<samp>${text}</samp>`}</li>`)}</ul>`)}
-    ${section('Steps', stepsView(page, failure))}
-    ${listSection('Notes', scenario.notes, bullets)}
-  </main>`;
+      ${placesLine(page, 'The same cause fails at', failure.sameCause ?? [], () => nothing)}`,
+    buttons: [
+      canFix && { label: 'Find a fix', request: { type: 'find-fix' }, isPrimary: !page.fix },
+      canVerify && verifyButton,
+      'assistant',
+      canSave && { label: 'Save as a race file', request: { type: 'save-race' } },
+      store?.design && { label: 'Design this…', request: { type: 'design-store' } },
+      { ...runAgain, isPrimary: !canFix },
+    ],
+    notes: [
+      isOfDeploy && !isInformation && 'To check your fix, choose “Run again”: it runs the tests on two nodes.',
+      !(isSaved || canSave || isInformation) && `It cannot be saved as a race file: ${whyNoRaceFile}.`,
+    ],
+    sections: html`${fixView(page, failure)}
+      ${listSection(isTest ? 'Evidence' : 'Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution">${store ? prose(text) : html`<samp>${text}</samp>`}</li>`)}</ul>`)}
+      ${section('Steps', stepsView(page, failure))}
+      ${listSection('Notes', scenario.notes, bullets)}`,
+  };
 }
 
 function placesLine<Item extends Place>(page: Page, lead: string, places: readonly Item[], before: (item: Item) => unknown) {
@@ -107,7 +106,7 @@ function placesLine<Item extends Place>(page: Page, lead: string, places: readon
 }
 
 /** Renders the proven fix, or else advice. */
-function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing {
+function fixView(page: Page, failure: FailureView): TemplateResult | typeof nothing {
   const { fix, ask } = page;
   const remedy = fix?.remedy ?? failure.remedy;
   const inWords = remedy ? html`<p>${prose(remedy)}</p>` : nothing;
@@ -141,16 +140,17 @@ function unprovenCandidateView(page: Page): TemplateResult | typeof nothing {
   );
 }
 
-function stepsView(page: Page, failure: Failure): TemplateResult {
-  const { steps, calls, nodes, isRetry, store } = failure;
+function stepsView(page: Page, failure: FailureView): TemplateResult {
+  const { steps, calls, nodes, isRetry } = failure;
+  const isTest = isOfTest(failure);
   const sides = ['a', 'b'] as const;
   const marks = stepLabelsOf(failure);
-  const headOf = (side: Step['side']) =>
-    store
+  const headOf = (side: Side) =>
+    isTest
       ? `Node ${side}`
-      : html`${capitalize(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp>`;
+      : html`${capitalize(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls?.[side]}</samp>`;
   return html`<table class="race-steps">
-    <caption class="quiet-caption">The steps of ${store ? 'the test' : isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
+    <caption class="quiet-caption">The steps of ${isTest ? 'the test' : isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
     <thead><tr>
       <th scope="col">Step</th>
       ${sides.map((side) => html`<th scope="col" class=${side}>${headOf(side)}</th>`)}
@@ -160,14 +160,15 @@ function stepsView(page: Page, failure: Failure): TemplateResult {
         <th scope="row">${index + 1}</th>
         ${step.isRestart ? html`<td colspan="2" class="step callout dies"><strong>${capitalize(step.label)}</strong></td>` : sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
       </tr>`,
-    )}${isRetry && !steps.some(({ side }) => side === 'b') ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capitalize(idleRetryLabel)}</td></tr>` : nothing}</tbody>
+    )}${hasIdleRetry(failure) ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capitalize(idleRetryLabel)}</td></tr>` : nothing}</tbody>
   </table>`;
 }
 
 /** Returns labels such as "Goes stale" and "The write", by step index. The stale read belongs to the call that writes last. */
-function stepLabelsOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyMap<number, string> {
-  if (store) return new Map(steps.flatMap(({ role }, index) => (role ? [[index, `The ${role}`]] : [])));
-  const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
+function stepLabelsOf(failure: FailureView): ReadonlyMap<number, string> {
+  const { steps, write, isRetry, ...place } = failure;
+  if (isOfTest(failure)) return new Map(steps.flatMap(({ role }, index) => (role ? [[index, `The ${role}`]] : [])));
+  const lastAt = ({ path, line }: Place, fits: (step: StepView, index: number) => boolean = () => true) =>
     steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
   if (isRetry) return new Map([[lastAt(write ?? place, ({ side, dies }) => side === 'a' && !dies), write ? 'The write' : 'Reported here']]);
   if (!write) return new Map([[lastAt(place), 'Reported here']]);
@@ -179,7 +180,7 @@ function stepLabelsOf({ steps, write, isRetry, store, ...place }: Failure): Read
   ]);
 }
 
-function stepView(page: Page, step: Step, mark: string | undefined): TemplateResult {
+function stepView(page: Page, step: StepView, mark: string | undefined): TemplateResult {
   const { side, node, label, process } = step;
   if (step.dies)
     return html`<td class="step callout ${side} dies"><strong>${toneIcon('bad')} ${capitalize(label)}</strong> ${placeLink(page, step)}</td>`;

@@ -7,13 +7,12 @@ import type { Severity } from '../../../core/lint/rule';
 import { pageDocument, pageHeading, proseToHtml, sharedPageCss, statusIcon } from '../../../core/picture/look';
 import type { Action } from '../../../core/review/actions';
 import type { FileLine } from '../../../core/review/analysed-project';
-import { drillAsFile } from '../../../core/review/custom/copy-drill';
 import type { PartitionTableRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { FileToRead, ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
 import { nodeLocalLead, readingListLead, readingListTitle } from '../../../core/review/prose';
-import { secondNodeTitle } from '../../../core/review/second-node';
+import { titledChecklistOf } from '../../../core/review/second-node';
 import { escapeXml } from '../../../core/text/svg';
 import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
@@ -27,9 +26,10 @@ export type ReviewCommands = Readonly<Record<'open' | 'explain' | 'copy' | 'chec
  * style sheet that has it.
  */
 export function reviewPage(
-  { title, verdict, actions, secondNode, cut, answers, deployments = [], evidence, readingList = [] }: ReviewDocument,
+  document: ReviewDocument,
   { nonce, commands, uriOf }: { readonly nonce: string; readonly commands: ReviewCommands; readonly uriOf: (path: string) => string },
 ): string {
+  const { title, verdict, actions, cut, answers, deployments = [], evidence, readingList = [] } = document;
   const prose = (text: string): string =>
     proseToHtml(text).replace(/<code>netsplit ([^<]+)<\/code>/g, (code, words: string) => inEditor(words, commands) ?? code);
   // A long path may break anywhere, but keeps its last character with the whole line number.
@@ -49,17 +49,16 @@ export function reviewPage(
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
   const shortPlace = (at: FileLine): string => placeLink(at, at.path.slice(at.path.lastIndexOf('/') + 1), at.path);
   // A command is either a drill, which is shown as a file, or one for a shell in production.
-  const runnable = (command: string): string => {
-    const file = drillAsFile(command);
+  const runnable = (command: string, file: string | undefined): string => {
     const copy = `<span class="run">${link(commands.copy, [file ?? command], 'Copy')}</span>`;
     return file
       ? `<p><code class="lines">${escapeXml(file)}</code></p><p>${copy} Save it as <code>test/netsplit/copies.drill.exs</code>, and run it from the Testing view.</p>`
       : `<p><code>${escapeXml(command)}</code> ${copy}</p>`;
   };
-  const task = ({ title: name, why, fix, command, at, rule, severity }: Action, index: number): string =>
+  const task = ({ title: name, why, fix, command, drillFile, at, rule, severity }: Action, index: number): string =>
     `<li class="card"><h3><span class="number">${index + 1}</span><span>${prose(name)}</span></h3>${
       why ? `<p class="quiet">${prose(why)}</p>` : ''
-    }<p>${prose(fix)}</p>${command ? runnable(command) : ''}<p class="source">${
+    }<p>${prose(fix)}</p>${command ? runnable(command, drillFile) : ''}<p class="source">${
       severity ? `<strong class="badge ${toneBySeverity[severity]}">${severity}</strong> ` : ''
     }${place(at)}${rule ? ` · ${link(commands.explain, [rule], 'Explain', rule)}` : ''}</p></li>`;
   const row = ({ label, at, cells, caveats }: PartitionTableRow): readonly string[] => [
@@ -96,11 +95,12 @@ export function reviewPage(
       ? also
       : `<section><h2 id="sides">In a partition <span class="quiet">${escapeXml(cut.caption)}</span></h2>
 <div class="card frame split">${cutDrawing(cut.nodes)}${table('sides', cut.head, cut.rows.map(row))}</div>${also}</section>`;
+  const checklist = titledChecklistOf(document);
   const parts = [
     `<header>${pageHeading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
     actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
-    secondNode
-      ? `<section aria-labelledby="second-node"><h2 id="second-node">${secondNodeTitle}</h2>${list(secondNode.points)}<p>${prose(secondNode.summary)}</p></section>`
+    checklist
+      ? `<section aria-labelledby="second-node"><h2 id="second-node">${checklist.title}</h2>${list(checklist.points)}<p>${prose(checklist.summary)}</p></section>`
       : '',
     readingList.length === 0 ? '' : reading,
     cut.isEvidence ? '' : partition,

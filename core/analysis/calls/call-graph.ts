@@ -13,6 +13,7 @@ import {
   splitName,
 } from '../../libraries/functions';
 import type { LibraryEffect, LibraryFunction } from '../../libraries/library';
+import { everydayModules } from '../../libraries/others';
 import type { Place, Range } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
@@ -43,9 +44,13 @@ export interface ConditionEvidence {
 /** Returns the library table's entry for the called function, or undefined if it has none. */
 export function libraryEntryOf(code: Code, { calls, arity }: PartialStep): LibraryFunction | undefined {
   const named = splitLibraryFunctionNames.get(calls);
+  if (named && isOwnNamesake(code, named.module)) return undefined;
   if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
   return libraryLookupMemo(code, calls, () => findLibraryEntry(code, calls));
 }
+
+/** Whether the module is the project's own, although a library has one of that name. */
+export const isOwnNamesake = (code: Code, module: string): boolean => everydayModules.has(module) && code.defines(module);
 
 const splitLibraryFunctionNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 

@@ -32,9 +32,10 @@ export function hiddenCallerOf(
   // The name, or the module, may also reach an `apply` through variables.
   const isNameLoose = findInFiles(code, naming, (file, e) => isLooseName(file, e, def)) !== undefined;
   const applying = [...code.filesNaming(def.module.name), ...(isNameLoose ? code.filesWith(['apply']) : [])];
+  const withApplier = new Set(code.filesWith([applierWords]).map(({ path }) => path));
   return findInFiles(
     code,
-    [...new Set([...naming, ...applying])],
+    [...new Set([...naming, ...applying])].filter(({ path }) => withApplier.has(path)),
     (file, e) =>
       isApplier(e) &&
       (isCautious || !calledFunction(file, e)) &&
@@ -112,6 +113,9 @@ function neighboursOf(file: FileFacts, e: Expr): readonly (Expr | undefined)[] {
 
 const isComputed = (e: Expr | undefined): boolean =>
   e !== undefined && !isOneOf(e.kind, 'alias', 'atom', 'integer', 'float', 'string', 'list', 'tuple', 'map', 'fn', 'capture');
+
+/** A file with a call for which `isApplier` holds has one of these words. */
+const applierWords = /apply|spawn|Task|rpc|capture/;
 
 /** Whether `e` calls a function that can take `module, function, arguments`. */
 const isApplier = (e: Expr): e is Call =>

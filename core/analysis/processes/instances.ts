@@ -6,6 +6,7 @@ import { clusterRegistryModules, modulesWithEffect, restartsOnOtherNode, singlet
 import { isOneOf } from '../../text/one-of';
 import { stepsIn } from '../calls/call-graph';
 import { hasClusterRegistryName } from '../nodes/cluster-registry';
+import { registerDerive } from '../sources/file-queries';
 import { lastPart } from '../sources/project-sources';
 import { perModule } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
@@ -122,3 +123,4 @@ const childStartsIn = (file: FileFacts): readonly ChildStart[] =>
       above.some(({ kind }) => isOneOf(kind, 'if', 'case', 'cond')) || !above.some(({ kind }) => isOneOf(kind, 'match', 'call'));
     return start(isChosen ? 'conditional' : 'listed');
   });
+registerDerive(childStartsIn);

@@ -9,12 +9,14 @@ import type { Code } from '../summaries/project-code';
 import { sameValue } from '../values/data-flow';
 import { type CallEffect, runOf } from './call-effects';
 import { type Check, checksBefore } from './earlier-checks';
+import { checksInEarlierSteps } from './earlier-steps';
 import { fieldsReadIn, headsOf, statesTestedIn } from './fields-read';
 import { associationsIn, schemasInsertedAt } from './plain-inserts';
 import type { BlindSpot, RequestTrace } from './request-trace';
 
 /**
  * - `limit`: a check of the updated value itself.
+ * - `attempt limit`: a check of the attempts that the update counts, or of a lock that they set.
  * - `old amount`: a caller passes the old value itself, such as an amount.
  * - `check`: a check of something else that the request writes. `more checks` is the first of those that are not listed.
  * - `old struct`: like `check`, but of a struct in memory, so that moving the check would not help.
@@ -26,6 +28,7 @@ export interface RepeatRisk extends Omit<BlindSpot, 'kind'> {
   readonly kind:
     | BlindSpot['kind']
     | 'limit'
+    | 'attempt limit'
     | 'old amount'
     | 'filter'
     | 'old struct'
@@ -124,7 +127,11 @@ export function checksOutside(code: Code, request: RequestTrace, cure: Cure): re
     return isQuery || effects.some(({ at: [e] }) => isStoreCall(e)) ? 'possible check' : 'unknown call';
   }
 
-  return request.sites.slice(0, maxSites).flatMap((site) =>
+  const nearest = request.sites.slice(0, maxSites);
+  const inSteps = checksInEarlierSteps(code, nearest, cure.sums).flatMap(({ at, field }) =>
+    at[1].path === home.path && cure.isCovered(at[0], field) ? [] : riskAt('limit', at, field),
+  );
+  const inCallers = nearest.flatMap((site) =>
     checksBefore(site[1], site[0], (e) => cure.own.includes(e) || isWrite(e, site[1]))
       .toSorted((a, b) => b.at.range.start - a.at.range.start)
       .flatMap((check) => {
@@ -134,6 +141,7 @@ export function checksOutside(code: Code, request: RequestTrace, cure: Cure): re
         return kind ? riskAt(isFar ? 'possible check' : kind, [check.at, site[1]], check.field) : [];
       }),
   );
+  return [...inCallers, ...inSteps];
 }
 
 export function riskAt(kind: RepeatRisk['kind'], [e, file]: ExprInFile, field?: string): RepeatRisk {

@@ -9,6 +9,7 @@ import { isOneOf } from '../../text/one-of';
 import type { Frame } from '../calls/callees';
 import { bodiesCalledBy } from '../calls/callees';
 import type { ExprInFile } from '../calls/references';
+import { registerDerive } from '../sources/file-queries';
 import { isRepoCall } from '../stores/store-calls';
 import type { Code } from '../summaries/project-code';
 import { parameterBehind } from '../values/bindings';
@@ -115,3 +116,4 @@ export const associationsIn = ({ exprs }: FileFacts) =>
       ? { macro: e.name, name: e.args[0].value, schema: e.args[1] && labelOf(e.args[1]) }
       : [],
   );
+registerDerive(associationsIn);

@@ -9,19 +9,38 @@ import { type FileFacts, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { unlessTooComplex } from '../../elixir/step-budget';
 import { distinctBy } from '../../text/collections';
+import { isOneOf } from '../../text/one-of';
 import { lineAt, lineStarts } from '../../text/positions';
 import type { ExprInFile } from '../calls/references';
 import { usesSameStore } from '../stores/store-calls';
 import type { Code } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { inputsOf, reachedFrom, sameValue } from '../values/data-flow';
+import { functionWords, hasWord, splitIntoWords, wordsOfExprs } from '../values/name-words';
 import type { CallEffect } from './call-effects';
 import { type Cure, checksOutside, maxSites, type RepeatRisk, riskAt } from './outside-checks';
 import { otherWritesOf, type RequestTrace, spotAtHead } from './request-trace';
 
 const maxNamedChecks = 6;
 
+const attemptWord = /^(?:attempts?|tries|guess(?:es)?|failed|failures?)$/;
+const lockoutWord = /^(?:(?:b?lock|ban|throttl|limit|exceed|allow)\w*|many)$/;
+
+/** Attempts are often counted only after they have failed. Moving the check of their limit to that update would leave the attempt outside. */
 export function repeatRisksOf(code: Code, request: RequestTrace, cure: Cure): readonly RepeatRisk[] {
+  const [update, home] = request.sites[0] as ExprInFile;
+  const words = [...cure.sums.flatMap(splitIntoWords), ...wordsOfExprs(update), ...functionWords(home, update)];
+  const isLimit = ({ kind, name }: RepeatRisk): boolean =>
+    kind === 'limit' ||
+    (isOneOf(kind, 'check', 'possible check', 'old struct', 'gate', 'recording gate') &&
+      [attemptWord, lockoutWord].some((word) => hasWord(name, word)));
+  const risks = risksOf(code, request, cure);
+  return words.some((word) => attemptWord.test(word))
+    ? risks.map((risk) => (isLimit(risk) ? { ...risk, kind: 'attempt limit' } : risk))
+    : risks;
+}
+
+function risksOf(code: Code, request: RequestTrace, cure: Cure): readonly RepeatRisk[] {
   const [update, home] = request.sites[0] as ExprInFile;
   const checks = checksOutside(code, request, cure);
   const amounts = request.sites.slice(1, maxSites).flatMap(([site, file]) => oldValuesPassedBy(file, site, cure));

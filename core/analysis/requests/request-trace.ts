@@ -17,7 +17,7 @@ import {
 } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
 import { once } from '../../incremental/reads';
-import type { Range } from '../../text/positions';
+import { contains, type Range } from '../../text/positions';
 import { hiddenCallerOf } from '../calls/hidden-callers';
 import { type ExprInFile, referencesTo } from '../calls/references';
 import type { Code } from '../summaries/project-code';
@@ -128,8 +128,13 @@ function invocationsBeside([site, file]: ExprInFile, isEarly: boolean): readonly
   const runners = [site, ...ancestorsOf(file, site)]
     .filter(({ kind }) => kind === 'fn' || kind === 'capture')
     .map((e) => parentOf(file, e));
+  // The conditions of a `cond` run up to the clause that is taken, although each is in a branch of its own.
+  const conditions = [...ancestorsOf(file, site)]
+    .flatMap((above) => (above.kind === 'cond' ? above.clauses.flatMap(({ patterns }) => patterns) : []))
+    .filter(({ range }) => range.end <= site.range.start);
+  const isBefore = (e: Expr): boolean => precedes(file, e, site) || conditions.some(({ range }) => contains(range, e.range));
   const isOnSide = (e: Expr): boolean =>
-    isEarly ? e === site || runners.includes(e) || precedes(file, e, site) : e !== site && precedes(file, site, e);
+    isEarly ? e === site || runners.includes(e) || isBefore(e) : e !== site && precedes(file, site, e);
   return (clause ? exprsIn(file, clause) : file.exprs).filter((e) => isInvocation(e) && isOnSide(e)).map((e): ExprInFile => [e, file]);
 }
 

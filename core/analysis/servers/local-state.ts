@@ -82,7 +82,7 @@ function findLocalState(code: Code, server: Server): LocalState | undefined {
 }
 
 /** Whether only an uncalled `start_link` starts the server, and no code has its module as a value, which a supervisor could get. */
-const isNeverStarted = (code: Code, { module }: Server, starts: readonly CallSite[]): boolean =>
+export const isNeverStarted = (code: Code, { module }: Server, starts: readonly CallSite[]): boolean =>
   starts.length > 0 &&
   starts.every(({ function: fn }) => fn.name === 'start_link' && callersOfFunction(code, fn).length === 0) &&
   code.filesNaming(module).every(({ path }) => !code.gatherIn(path, moduleValuesIn).includes(module));

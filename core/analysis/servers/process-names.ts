@@ -3,10 +3,11 @@
 import { callsTo, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import { calledName, children, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect, knownBehaviours } from '../../libraries/functions';
+import { idFunctions } from '../../libraries/uuid';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSitesInFunction, placeOf, stepAt } from '../calls/call-graph';
+import { type CallSite, callSitesInFunction, isOwnNamesake, placeOf, stepAt } from '../calls/call-graph';
 import { hasClusterRegistryName, namesakeOf } from '../nodes/cluster-registry';
-import { defineFlow } from '../solver/flow';
+import { defineFlow, type ProjectFlow } from '../solver/flow';
 import { roleOf } from '../sources/file-role';
 import { type Code, nameSegmentsOf, onceForName } from '../summaries/project-code';
 import { behaviourFromParameter } from '../summaries/summary';
@@ -77,12 +78,22 @@ const givenNames = defineFlow('names of servers', {
   crosses: ['result', 'caller', 'argument'],
 });
 
+const builtNames = defineFlow('names of servers, through calls with constants', { ...nameFlow, crosses: ['result', 'caller', 'argument'] });
+
 const targetNames = defineFlow('targets of requests', { ...nameFlow, crosses: ['result', 'caller'] });
 
 /** Returns the names that the server may get, from its own code or from the code that starts it. */
-export function namesOf(code: Code, server: Server): readonly PlacedName[] {
+export const namesOf = (code: Code, server: Server): readonly PlacedName[] => traceNames(givenNames, code, server);
+
+/** Like `namesOf`, but if that finds none, also a name that a call builds from constants. Such a name may wrongly count as keyed. */
+export function anyNamesOf(code: Code, server: Server): readonly PlacedName[] {
+  const names = namesOf(code, server);
+  return names.length > 0 ? names : traceNames(builtNames, code, server);
+}
+
+function traceNames(flow: ProjectFlow<ProcessName>, code: Code, server: Server): readonly PlacedName[] {
   const { path, name, registry } = server;
-  const trace = ({ id, path: part }: TracedValue) => givenNames.at(code, path, id, part).map(({ found, at }) => ({ ...found, at }));
+  const trace = ({ id, path: part }: TracedValue) => flow.at(code, path, id, part).map(({ found, at }) => ({ ...found, at }));
   const registryOf = (value: TracedValue) => trace(value).find(({ kind }) => kind === 'atom')?.family;
   if (registry) {
     const family = registryOf(registry);
@@ -109,7 +120,7 @@ export const namedServersOf = (code: Code): readonly NamedServer[] =>
 
 /** Returns the names that the expression `id` of a file may be or look up, without following a parameter to other files. */
 export const targetsOf = (code: Code, path: string, id: number): readonly ProcessName[] =>
-  targetNames.at(code, path, id).map(({ found }) => found);
+  targetNames.at(code, path, id).flatMap(({ found }) => (found.kind === 'other' && isOwnNamesake(code, found.family ?? '') ? [] : found));
 
 /**
  * - `own`: the node, the process or the page that starts the server, or a new reference. Nobody else asks for such a key.
@@ -122,14 +133,21 @@ const keyOrigins = defineFlow<KeyOrigin>('keys of servers', {
   from(file, e, path) {
     if (path[0] === everything && isOwnIdentity(file, e)) return 'own';
     if (e.kind === 'call' && hasAnyEffect(e, 'draws at random', 'reads wall clock', 'inserts rows')) return 'new';
-    if (calledName(e) === 'System.unique_integer') return 'new';
+    if (makesKey(calledName(e))) return 'new';
     if (e.kind === 'call' && hasAnyEffect(e, 'reads rows')) return 'given';
     const { def, clause } = parameterAt(file, e)?.owner ?? {};
     return (def?.callback ? def.name !== 'init' : behaviourFromParameter(clause?.patterns[0])) ? 'given' : undefined;
   },
-  through: (_, e, path) => (e.kind === 'unknown' ? withPath(children(e), path) : undefined),
+  through(_, e, path) {
+    if (e.kind === 'call' && calledName(e) === 'String.split') return withPath([e.args[0]], [everything]);
+    return e.kind === 'unknown' ? withPath(children(e), path) : undefined;
+  },
   crosses: ['result', 'caller', 'argument'],
 });
+
+const makesKey = (calls: string): boolean =>
+  /^(?:System\.unique_integer|Enum\.(?:take_random|shuffle))$/.test(calls) ||
+  (idFunctions.test(calls) && /\.(?:generate|uuid[147])!?$/.test(calls));
 
 function isOwnIdentity(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'field') return /^(?:(?:Kernel|:erlang)\.(?:node|self|make_ref)|Node\.self)$/.test(calledName(e));

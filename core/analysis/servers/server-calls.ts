@@ -56,6 +56,24 @@ export function sendsTo(code: Code, server: Server, name: PlacedName): readonly 
     });
 }
 
+/**
+ * Returns the calls and casts of the server's own module whose tag one of its clauses names, however the target is written: `:CS_lobby`
+ * and `:"CS_#{room}"` may be one name.
+ */
+export function clientSendsTo(code: Code, { module, isAgent }: Server): readonly ServerSend[] {
+  const handlers = requestHandlersOf(code, module);
+  return code
+    .functionsOf(module)
+    .flatMap(callSitesInFunction)
+    .filter((call) => sendingFunctions.includes(stepAt(call).calls) && stepAt(call).calls.startsWith('Agent.') === isAgent)
+    .flatMap((call) => {
+      if (isAgent) return { call, site: call, changesState: stepAt(call).calls !== 'Agent.get' };
+      return messagesOf(code, call, 1)
+        .filter(({ tag = '' }) => handlers.some(({ tags }) => tags.includes(tag)))
+        .map(({ site, tag }) => ({ call, site, changesState: handlersFor(handlers, tag).some((each) => each.changesState) }));
+    });
+}
+
 const isSameFamily = (target: ProcessName, name: ProcessName): boolean =>
   target.kind === name.kind && (target.family ?? name.family) === name.family;
 
@@ -170,11 +188,17 @@ export const requestSearchLimits = { functions: 150, hops: 6 } as const;
 /** The calls from a request down to the call that was asked about. */
 export type RequestPath = readonly [request: CallSite, ...below: CallSite[]];
 
-/** Returns the paths on which requests reach the calls without leaving their node, shortest first. */
-export function requestsReaching(code: Code, calls: readonly CallSite[], { throughServers = false } = {}): readonly RequestPath[] {
+const isMountHook = ({ name, arity }: Summary): boolean => name === 'on_mount' && arity === 4;
+
+/** Returns the paths on which requests reach the calls without leaving their node, shortest first. `fromHooks` counts `on_mount/4` too. */
+export function requestsReaching(
+  code: Code,
+  calls: readonly CallSite[],
+  { throughServers = false, fromHooks = false } = {},
+): readonly RequestPath[] {
   const stopAt = (site: CallSite): boolean | undefined => {
     if (roleOf(site.function.path) !== 'production' || runsRemotely(code, site)) return false;
-    if (isInRequest(code, site)) return true;
+    if (isInRequest(code, site) || (fromHooks && isMountHook(site.function))) return true;
     return !throughServers && isServerCallback(site.function) ? false : undefined;
   };
   return [...callPathsTo(calls, { ...projectCallers(code), stopAt, limits: requestSearchLimits })].flatMap(({ site, path, end }) =>

@@ -50,6 +50,8 @@ export interface ProjectFlow<Found> {
   into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): FlowResult<Found>;
   /** Like `into`, for the expression with this id in any file of the project. Returns only the sources. */
   at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<FlowSource<Found>, 'expr' | 'exit'>[];
+  /** Like `at`, but tells whether the value has a source, and can come from nothing else. */
+  isOnlySourceAt(code: Code, file: string, id: number, path?: Selectors): boolean;
 }
 
 /** Where a trace starts in one file: at a `FilePort`, at an argument of a call, or at an expression. */
@@ -100,18 +102,25 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & CrossFileOpt
     return { ...answer, sources: sources.map((source) => ({ ...source, exit: source.exit ?? e })) };
   }
 
-  function at(code: Code, file: string, id: number, path: Selectors = []) {
+  function resultAt(code: Code, file: string, id: number, path: Selectors = []) {
     return follow(
       code.gatherIn(file, parameterizedFind<TraceQuery>(name, [{ kind: 'expression', id }, path], legsIn)) as FileSegment<Found>[],
       code,
-    ).sources;
+    );
   }
 
   function follow(first: readonly FileSegment<Found>[], code: Code | undefined, file?: FileFacts, local = flow) {
     return new CrossFileSearch({ name, flow, local, code, file, legsIn }).run(first);
   }
 
-  return { into, at };
+  return {
+    into,
+    at: (...where) => resultAt(...where).sources,
+    isOnlySourceAt(...where) {
+      const { sources, ends, isPartial } = resultAt(...where);
+      return sources.length > 0 && ends.size === 0 && !isPartial;
+    },
+  };
 }
 
 interface SearchScope<Found> {

@@ -3,7 +3,7 @@
  * repeat them on a changed file, to check whether its cached results are still valid.
  */
 
-import type { FileQuestion, FileSearch } from './source-file';
+import type { Derive, FileQuestion, FileSearch } from './source-file';
 
 const questions = new Map<string, FileQuestion>();
 const searches = new Map<string, FileSearch<readonly unknown[]>>();
@@ -25,6 +25,16 @@ export function defineSearch<Arguments extends readonly unknown[]>(
   registerUnique<FileSearch<readonly unknown[]>>(searches, { name, testFor });
   return { name, testFor };
 }
+
+const derives: Derive<unknown>[] = [];
+
+/**
+ * Lets a later run repeat `derive` on a changed file before any rule has used it. Otherwise the results that read it count as stale. Worth
+ * it for a function that a query runs on a large part of a project.
+ */
+export const registerDerive = (derive: Derive<unknown>): void => void derives.push(derive);
+
+export const registeredDerives = (): readonly Derive<unknown>[] => derives;
 
 export const questionNamed = (name: string): FileQuestion | undefined => questions.get(name);
 

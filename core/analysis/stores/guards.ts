@@ -19,7 +19,7 @@ import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../calls/call-graph';
 import { findOnEveryCallPath } from '../solver/call-paths';
-import { type Code, codeAround } from '../summaries/project-code';
+import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
@@ -76,17 +76,26 @@ export function lockProtecting(file: FileFacts, project: ProjectContext | undefi
   const before = clause && lockBefore(code, file, clause, section);
   if (before) return guardAt(file, before, 'This lock is held from the read to the write.');
   const own = callSiteOf(file, write);
-  const mayBeCalledUnseen = ({ function: fn }: CallSite): boolean => !fn.isPrivate && (!project || project.package !== undefined);
-  // Accept any lock for a wrapper that receives its row: it is checked again at each call, where the order of read and lock is visible.
-  const asked = clause && reads.length === 0 && wrapperOf(clause.def, file) ? { reads, write, isDirty } : section;
-  const caller =
-    own &&
+  if (!own || runsInOtherProcess(stepAt(own))) return undefined;
+  const isOpen = !project || project.package !== undefined;
+  const lockingCaller = (asked: LockDemand): CallSite | undefined =>
     findOnEveryCallPath(code, own, (site) => {
       if (runsInOtherProcess(stepAt(site))) return false;
-      return site !== own && holdsLock(code, site, asked) ? true : mayBeCalledUnseen(site) ? false : undefined;
+      // A package's public function has callers that are not seen.
+      return site !== own && holdsLock(code, site, asked) ? true : isOpen && !site.function.isPrivate ? false : undefined;
     });
+  // The writes of a clause share their callers, so one walk tells for all whether those hold any lock.
+  const key = `${stepAt(own).clause} ${isDirty} ${isOpen}`;
+  const underAnyLock = lockingCallerMemo(code, own.function, key, () => lockingCaller({ isDirty }));
+  // Accept any lock for a wrapper that receives its row: it is checked again at each call, where the order of read and lock is visible.
+  const acceptsAny = !section.isProtectedBy || (clause && reads.length === 0 && wrapperOf(clause.def, file));
+  const caller = underAnyLock && (acceptsAny ? underAnyLock : lockingCaller(section));
   return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
 }
+
+type LockDemand = Pick<CriticalSection, 'isDirty' | 'isProtectedBy'>;
+
+const lockingCallerMemo = onceForSummary<CallSite | undefined>();
 
 /** The first lock that a clause takes before a read, outside any transaction that ends before the write. */
 function lockBefore(code: Code, file: FileFacts, clause: CodeUnit, section: CriticalSection): Expr | undefined {
@@ -155,7 +164,7 @@ function lockScopesTakenBy(code: Code, file: FileFacts, e: Expr, kind: LockKind,
   return e.kind === 'call' || e.kind === 'capture' ? lockScopesOfCallee(code, callTargetOf(file, e), [kind], hops) : [];
 }
 
-const someScopeProtects = ({ isProtectedBy }: CriticalSection, scopes: readonly string[], lock?: Expr): boolean =>
+const someScopeProtects = ({ isProtectedBy }: LockDemand, scopes: readonly string[], lock?: Expr): boolean =>
   scopes.some((scope) => scope === '' || (isProtectedBy?.(scope, lock) ?? true));
 
 function isolatesItsBlock(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
@@ -172,7 +181,7 @@ const isStoreTransaction = (code: Code, runner: Call, write: Call): boolean =>
   code.functionsNamed(calledName(runner)).length === 0;
 
 /** Whether a lock is held at a call: one around it, or one that its clause has taken before. */
-function holdsLock(code: Code, site: CallSite, section: CriticalSection): boolean {
+function holdsLock(code: Code, site: CallSite, section: LockDemand): boolean {
   const [{ function: fn, at }, { isDirty = false }] = [site, section];
   const { under, clause } = stepAt(site);
   const isRunner = (name: string): boolean => {

@@ -34,6 +34,7 @@ import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
 import type { FileSummary, Step, Summary, ValueSummary } from '../summaries/summary';
+import { type LastingEntry, lastingEntriesOf, mayChangeEntry, staleTtlMs } from './entry-lifetimes';
 import { isRouted } from './routed-caches';
 
 const cacheWords = [...moduleSearchWords(modulesWithEffect('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
@@ -79,6 +80,7 @@ function onlyTableOf(code: Code, module: string): string | undefined {
 }
 
 interface Cache {
+  readonly name: string;
   /** Every call in the project that accesses the cache by name. */
   readonly touches: readonly CacheAccess[];
   /** A call that sets an expiry, directly or through a function that receives the cache's name. */
@@ -142,7 +144,7 @@ function findCache(code: Code, name: string): Cache {
     naming.find((site) =>
       expiryMemo(code, site.function, `${site.at} ${name}`, () => hasShortTtl(site) || isChildSpec(code, site, name)),
     ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasShortTtl(touch) || (!slides && storesTimeMemoized(code, touch))));
-  return { touches, expiring };
+  return { name, touches, expiring };
 }
 
 const expiryMemo = onceForSummary<boolean>();
@@ -152,7 +154,7 @@ const contentsMemo = onceForName<CacheContents>();
 export const cacheContentsOf = (code: Code, name: string): CacheContents =>
   contentsMemo(code, name, () => withSeparateBudget(() => findContents(code, cacheNamed(code, name))));
 
-function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
+function findContents(code: Code, { name, touches, expiring }: Cache): CacheContents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
   const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
@@ -165,7 +167,7 @@ function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
   );
   const refills = loaders.size > 0 || fills.some((fill) => fillsOnMiss(fill) || nearCallers(code, fill).some((fn) => readers.has(fn)));
   const fillers = [...new Set([...fills, ...rows].map(({ function: fn }) => fn))];
-  return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
+  return { name, touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
 }
 
 /** Calls of one function with the same key get their arguments from the same sources. */
@@ -221,9 +223,6 @@ function nearCallers(code: Code, site: CallSite): readonly Summary[] {
   );
 }
 
-/** In milliseconds. With a TTL this long, users see a stale row as a bug rather than a delay. */
-const staleTtlMs = 3_600_000;
-
 export const expiryOptionPattern = /^(?:\w+_)?ttl$|^expir|^gc_interval$/;
 
 const hasShortTtl = (site: CallSite): boolean =>
@@ -269,12 +268,29 @@ export function hasSharingAdapter(code: Code, name: string): boolean {
   return use !== undefined && !isLocalCache(use.module, use.options.adapter);
 }
 
-/** Whether the cache's entries expire, or are shared between nodes. */
-export function expiresOrIsShared(code: Code, name: string): ConditionEvidence {
+const lastingMemo = onceForName<readonly LastingEntry[]>();
+
+/** Returns the entries that hold rows, and whose own time to live is long. */
+const lastingRowsOf = (code: Code, name: string): readonly LastingEntry[] =>
+  lastingMemo(code, name, () =>
+    cacheNamed(code, name)
+      .touches.flatMap((touch) => (touch.does === 'fills cache' ? lastingEntriesOf(code, touch) : []))
+      .filter(({ site }) =>
+        stepAt(site).args.some((arg) =>
+          sourceCallsOf(code, site, arg).some(({ calls }) => leadsToEffect(code, { calls }, rowReadEffects, 2)),
+        ),
+      ),
+  );
+
+/** Whether the cache's entries expire, or are shared between nodes. With `change`, considers the own expiry of the entry that it changes. */
+export function expiresOrIsShared(code: Code, name: string, change?: CallSite): ConditionEvidence {
   if (hasSharingAdapter(code, name)) return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
   if (isRouted(code, name)) return { holds: true, because: 'Its router sends each change to the node that owns the key.' };
   const at = cacheNamed(code, name).expiring;
-  return at ? { holds: true, because: 'Entries expire.', at } : { holds: false };
+  if (!at) return { holds: false };
+  const lasting = change && lastingRowsOf(code, name).find((entry) => mayChangeEntry(code, change, entry));
+  if (lasting) return { holds: false, shows: 'This entry has its own, long time to live.', at: lasting.site };
+  return { holds: true, because: 'Entries expire.', at };
 }
 
 /** Whether the cache stores no database results. */
@@ -334,7 +350,7 @@ function refreshTriggerOf(code: Code, touch: CacheAccess, cache: CacheContents):
     )
       return true;
     // Filling on a miss is no refresh.
-    if (touch.does === 'fills cache' && cache.readers.has(fn)) return false;
+    if (touch.does === 'fills cache' && cache.readers.has(fn) && !readsOnlyThroughFill(code, cache, site)) return false;
     if (fn.name !== 'handle_info' || fn.arity !== 2) return undefined;
     // A LiveView or a channel runs only on the node that its user is connected to.
     const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
@@ -409,27 +425,72 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
   });
 }
 
+const reachingMemo = onceForName<ReadonlySet<Summary>>();
+
+/** Returns the functions that access the cache in this way, themselves or within two calls. */
+const functionsReaching = (code: Code, { name, touches }: Cache, does: LibraryEffect): ReadonlySet<Summary> =>
+  reachingMemo(code, `${name} ${does}`, () => {
+    const accesses = touches.filter((touch) => touch.does === does);
+    return new Set(withTransitiveCallers(code, accesses, 2).map((site) => site.function));
+  });
+
+/** Whether the site's clause reads the cache only through a function that handles a miss itself. Its own fill then follows no miss. */
+function readsOnlyThroughFill(code: Code, cache: Cache, site: CallSite): boolean {
+  const [reading, filling] = [functionsReaching(code, cache, 'reads cache'), functionsReaching(code, cache, 'fills cache')];
+  const { function: fn } = site;
+  const isOwn = (step: Step): boolean => step.clause === stepAt(site).clause;
+  if (cache.touches.some((touch) => touch.function === fn && touch.does === 'reads cache' && isOwn(stepAt(touch)))) return false;
+  const readers = fn.steps.filter(isOwn).flatMap((step) => calleesOf(code, step).filter((callee) => reading.has(callee)));
+  return readers.length > 0 && readers.every((callee) => filling.has(callee));
+}
+
 /**
- * Holds if neither the clause that changes the cache nor a near caller writes rows of a cached schema. Also holds for an eviction that
- * every node runs on a timer.
+ * Holds if neither the clause that changes the cache nor a near caller writes a cached row: one of a cached schema, or one that it got from
+ * the cache. Also holds for an eviction that every node runs on a timer.
  */
 export function changesWithoutRowWrite(code: Code, name: string, change: CallSite): ConditionEvidence {
-  const { touches, readers, loaders, refills, fillers } = cacheContentsOf(code, name);
+  const cache = cacheContentsOf(code, name);
+  const { touches, readers, loaders, refills, fillers } = cache;
   const cached = new Set(fillers.flatMap((fn) => [...schemasAffectedByFunction(code, fn, rowReadEffects)]));
   const fills = touches.some((touch) => touch.function === change.function && touch.at === change.at && touch.does === 'fills cache');
-  const writeBeside = (site: CallSite) =>
-    rowWritesMemo(code, site.function, '', () => rowWritesIn(code, site.function)).find((write) => {
-      // No other node has an entry for a new row: on a miss they read the database.
-      if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
-      return stepAt(write).clause === stepAt(site).clause && write.schemas.some((schema) => cached.has(schema));
-    });
-  // A fill after a lookup stores what was just read.
-  const isRefill = ({ function: fn }: CallSite): boolean => fills && (readers.has(fn) || loaders.has(fn));
-  const site = findOnSomeCallPath(code, change, (each) => (isRefill(each) ? false : writeBeside(each) !== undefined || undefined), 2);
-  const at = site && writeBeside(site);
+  const writesBeside = (site: CallSite): readonly RowWrite[] =>
+    rowWritesMemo(code, site.function, '', () => rowWritesIn(code, site.function)).filter(
+      (write) => write.at !== site.at && stepAt(write).clause === stepAt(site).clause,
+    );
+  const changesCachedValue = (write: RowWrite): boolean => {
+    const isRead = (step: Step, at: number): boolean =>
+      touches.some(
+        (touch) => touch.function === write.function && touch.at === at && (touch.does === 'reads cache' || fillsOnMiss(touch)),
+      ) || calleesOf(code, step).some((callee) => loaders.has(callee));
+    const inputs = stepAt(write).args[0]?.from ?? [];
+    return !write.onlyInserts && write.function.steps.some((step, at) => inputs.includes(step.calls) && isRead(step, at));
+  };
+  // No other node has an entry for a new row: on a miss they read the database.
+  const isOfCachedRow = (write: RowWrite): boolean =>
+    !(fills && refills && write.onlyInserts) &&
+    (write.schemas.some((schema) => cached.has(schema)) || (cached.size === 0 && changesCachedValue(write)));
+  // A fill after a lookup stores what was just read, unless the clause changes the value that it found.
+  const isRefill = (site: CallSite): boolean =>
+    fills &&
+    (readers.has(site.function) || loaders.has(site.function)) &&
+    !writesBeside(site).some((write) => isOfCachedRow(write) && (changesCachedValue(write) || readsOnlyThroughFill(code, cache, site)));
+  const site = findOnSomeCallPath(
+    code,
+    change,
+    (each) => (isRefill(each) ? false : writesBeside(each).some(isOfCachedRow) || undefined),
+    2,
+  );
+  const at = site && writesBeside(site).find(isOfCachedRow);
   const timer = at && !fills ? sweepTimerOf(code, change) : undefined;
   if (timer) return { holds: true, because: 'Every node prunes its own copy on this timer.', at: timer };
-  return at
-    ? { holds: false, shows: 'The row is written here.', at }
-    : { holds: true, because: 'The code that changes it writes no database row.' };
+  if (at) return { holds: false, shows: 'The row is written here.', at };
+  if (isRefill(change)) return { holds: true, because: 'It fills the cache after a lookup, as on a miss.' };
+  const [other] = writesBeside(change);
+  if (!other) return { holds: true, because: 'No write of a cached row was found beside it, or in its near callers.' };
+  const isNew = fills && refills && other.onlyInserts;
+  return {
+    holds: true,
+    because: isNew ? 'This inserts a row, which no node has cached.' : 'This write is not known to change a cached row.',
+    at: other,
+  };
 }

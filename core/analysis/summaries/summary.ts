@@ -1,6 +1,14 @@
 /** Function summaries: each function's calls, their arguments and their enclosing blocks. They are plain data and do not retain the IR. */
 
-import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
+import {
+  collect,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  functionClauseOf,
+  type ModuleDef,
+} from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
 import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
 import { noteCap } from '../../incremental/caps';
@@ -14,6 +22,7 @@ import type { Value } from '../values/evaluation/value';
 import { isIneffectiveLockCall } from '../values/lock-arguments';
 import { mayMatch } from '../values/pattern-matching';
 import { defaultProcessNameOf, stateAccessOf } from '../values/process-state';
+import { writtenTtlOf } from './entry-ttl';
 
 export interface FileSummary {
   readonly path: string;
@@ -103,6 +112,8 @@ export interface ValueSummary {
   readonly struct?: string;
   /** The entries of a keyword list, or of the options at the end of a tuple that a closure returns. */
   readonly options?: ConstantOptions;
+  /** The time to live that an argument gives to a cache entry, and the option that holds it. */
+  readonly ttl?: Pick<ValueSummary, 'constant' | 'parameter'> & { readonly option: string };
   /** Whether a tuple or map carries only ids and constants, and no other data: `{:changed, user.id}`. */
   readonly onlyNames?: boolean;
 }
@@ -250,7 +261,7 @@ function collectSteps(file: FileFacts, e: Expr, under: readonly string[], add: A
       addStateAccess(file, e, under, add);
       if (isPlain) return;
       const args = e.args.map((arg, at) =>
-        summariseValue(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg),
+        summariseArgument(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg),
       );
       add({ calls: name, arity: e.args.length, args, under, isIneffectiveLock }, e.callee);
       const given = mfaArgumentOf(e.module?.endsWith('rpc') ? e.args.map((arg) => defaultProcessNameOf(file, arg)) : e.args);
@@ -314,6 +325,16 @@ function moduleArgumentOf(e: Expr): string | undefined {
 }
 
 const cacheModules = new Set(modulesWithEffect('clears cache'));
+
+function summariseArgument(file: FileFacts, e: Expr): ValueSummary {
+  const [summary, written] = [summariseValue(file, e), writtenTtlOf(file, e)];
+  if (!written) return summary;
+  const { option, value } = written;
+  const constant = leadingConstant(file, value);
+  // A parameter of a helper that builds the value is none of the calling function.
+  const parameter = functionClauseOf(file, value) === functionClauseOf(file, e) ? parameterIndexOf(file, value) : undefined;
+  return { ...summary, ttl: { option, ...(constant !== undefined && { constant }), ...(parameter !== undefined && { parameter }) } };
+}
 
 function summariseValue(file: FileFacts, e: Expr): ValueSummary {
   const constant = leadingConstant(file, e);

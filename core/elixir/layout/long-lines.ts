@@ -151,9 +151,10 @@ function breakBareCall(line: LongLine, { kids: [, args] }: SyntaxNode, nesting: 
   if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOnLine(line, args.start)) return undefined;
   const last = args.kids.at(-1);
   if (!last || !isOnLine(line, last.start) || args.kids.length < 2) return undefined;
-  // In a call with a generator (`<-`), the keywords align with the first argument.
-  const column = args.kids.some((arg) => operatorOf(page, arg) === '<-') ? columnOf(page, args.start) : nesting + 2;
-  if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, column));
+  // In a call with a generator (`<-`), all arguments align with the first.
+  if (last.kind === 'keywords' && args.kids.some((arg) => operatorOf(page, arg) === '<-'))
+    return flattenKeywords(args.kids.slice(1)).flatMap((arg) => moveToNewLine(page, arg, columnOf(page, args.start)));
+  if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, nesting + 2));
   if (opensOnLine(line, last)) return undefined;
   return args.kids.slice(1).flatMap((arg) => moveToNewLine(page, arg, columnOf(page, args.start)));
 }

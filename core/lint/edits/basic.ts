@@ -3,7 +3,8 @@
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr, List } from '../../elixir/ir';
 import { defaultWidth } from '../../elixir/layout/layout';
-import { applyEdits, indentationAt, lineEnding, type Range, type TextEdit } from '../../text/positions';
+import { insertAfter, insertItems } from '../../project/additions/items';
+import { applyEdits, lineEnding, type Range, type TextEdit } from '../../text/positions';
 import type { Fix } from '../rule';
 
 export const replace = (range: Range, newText: string): TextEdit => ({ range, newText });
@@ -17,30 +18,15 @@ export function appendArgument(file: FileFacts, call: Call, argument: string, ti
   const ownLine = call.parens !== undefined && /^\s*\n/.test(file.text.slice(last.range.end, call.parens.end));
   // Give up after a multi-line argument such as `[\n  a\n])`: the formatter would then put every argument on its own line.
   if (!ownLine && file.text.slice(last.range.start, last.range.end).includes('\n')) return undefined;
-  const separator = ownLine ? `,${lineEnding(file.text)}${indentationAt(file.text, last.range.start)}` : ', ';
-  return { title, edits: [insertAt(last.range.end, separator + argument)] };
+  return { title, edits: [insertAfter(file.text, last, argument)] };
 }
 
-/** Appends an item to a non-empty list, on a new line if the list has one item per line. */
-export function appendItem(file: FileFacts, list: List, item: string): TextEdit | undefined {
-  const last = list.items.at(-1);
-  if (!last || list.tail || isSigil(file, list)) return undefined;
-  const closesOnOwn = /^,?\s*\n/.test(file.text.slice(last.range.end, list.range.end)) || isOnePerLine(file, list);
-  const separator = closesOnOwn ? `,${lineEnding(file.text)}${indentationAt(file.text, last.range.start)}` : ', ';
-  return insertAt(last.range.end, separator + item);
-}
+/** Appends an item to a non-empty list that has no tail. */
+export const appendItem = (file: FileFacts, list: List, item: string): TextEdit | undefined =>
+  list.items.length === 0 || list.tail || isSigil(file, list) ? undefined : insertItems(file.text, list, [item]);
 
 /** Whether the expression is written as a sigil. `~w(…)` is a list in the IR, but an edit cannot copy or extend its items as code. */
 export const isSigil = ({ text }: FileFacts, { range }: Expr): boolean => text[range.start] === '~';
-
-/** Whether a keyword list without brackets seems to have one entry per line, judging by its last two entries. */
-function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
-  const [before, last] = items.slice(-2);
-  if (!bare || !before) return false;
-  return last
-    ? text.slice(before.range.end, last.range.start).includes('\n')
-    : /^\r?\n *\)/.test(text.slice(before.range.end, before.range.end + 200));
-}
 
 /** Inserts `newLines` below the line that contains `offset`. That line must end with a line break. */
 export const insertLinesAfter = ({ text }: FileFacts, offset: number, newLines: readonly string[], indentation: string): TextEdit =>

@@ -1,12 +1,17 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
+import { callSiteOf, defineCallSearch, libraryEntryOf } from '../../analysis/calls/call-graph';
+import type { Code } from '../../analysis/summaries/project-code';
 import { bindingOf, bindingsUsedIn, usesOf } from '../../analysis/values/bindings';
 import { areAllCallsKnown, calledFunction, localCallsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, parentOf } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
+import { withConflicts } from '../conflicts';
+import type { Suggestion } from '../rule';
 import { insertAt, replace } from './basic';
 import { removeWithSpaceAfter } from './code';
+import { conflictAt } from './places';
 
 /**
  * Returns edits that remove the assignments and private functions used only by `replaced`, and prefix newly unused pattern variables with
@@ -38,6 +43,28 @@ export function removeUnusedCode(file: FileFacts, replaced: readonly Expr[], kep
   return all.filter(
     (edit) => !all.some((other) => other !== edit && other.range.start < edit.range.start && edit.range.end < other.range.end),
   );
+}
+
+const effectPattern = /^(?:(?:inserts|changes|writes|deletes|empties|fills|clears|tells|sends|asks)\b|runs on other nodes)/;
+
+const effectSearch = defineCallSearch(
+  /./,
+  (code, step) =>
+    /^(?:Node\.(?:ping|connect)|:net_adm\.ping|:net_kernel\.connect_node)$/.test(step.calls) ||
+    effectPattern.test(libraryEntryOf(code, step)?.does ?? ''),
+);
+
+/** For edits that keep none of the code that they replace: adds a conflict at the first removed call with an effect, such as a ping. */
+export function withRemovedEffects(code: Code, file: FileFacts, suggestions: readonly Suggestion[]): readonly Suggestion[] {
+  return suggestions.flatMap((suggestion) => {
+    const removed = file.exprs.find((e) => {
+      if ((e.kind !== 'call' && e.kind !== 'capture') || !suggestion.edits.some(({ range }) => contains(range, e.range))) return false;
+      const site = callSiteOf(file, e);
+      return site !== undefined && effectSearch(code, site) !== undefined;
+    });
+    const advice = 'The edit removes this call, which has an effect: it may connect nodes, send or write. Keep it if you rely on that.';
+    return withConflicts(removed ? [conflictAt(file, removed, advice)] : [], [suggestion]);
+  });
 }
 
 /** Extends a function's range over the `@spec`, comments and blank lines above it. */

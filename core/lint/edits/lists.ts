@@ -1,15 +1,15 @@
 /** Edits of Elixir lists and settings. Most need only text and ranges, so they also work outside the finding's file. */
 
 import { definitionOf } from '../../analysis/values/data-flow';
-import type { FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { exprsAt, type FileFacts, parentOf } from '../../elixir/facts';
+import { type Expr, labelOf, statementsOf } from '../../elixir/ir';
+import { insertAfter, startsLine } from '../../project/additions/items';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
-import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
+import { contains, type Place, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit } from '../rule';
 import { appendItem, insertAt, replace } from './basic';
 
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
-const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
 
 /** Extends a range to whole lines, including the last line break. Returns undefined if those lines contain other text. */
 export function wholeLines(text: string, { start, end }: Range): Range | undefined {
@@ -19,33 +19,17 @@ export function wholeLines(text: string, { start, end }: Range): Range | undefin
     : undefined;
 }
 
-/** Adds a list item after an existing one, on a new line if that item is on its own line. A trailing comment stays with its item. */
-export function addItemAfter(text: string, { start, end }: Range, code: string): TextEdit {
-  const [rest = '', comma = '', comment = ''] = /^(,?)([ \t]*#[^\r\n]*)?(?=\r?\n|$)/.exec(text.slice(end, end + 400)) ?? [];
-  if (!startsLine(text, start) || /^, *[^\s#]/.test(text.slice(end, end + 40))) return insertAt(end, `, ${code}`);
-  const line = `\n${code}`.replaceAll('\n', `\n${indentationAt(text, start)}`);
-  return replace({ start: end, end: end + rest.length }, `,${comment}${line}${comma}`);
-}
-
-/** Adds items to a list, given the ranges of the list and of its last item. */
-export function addItems(
-  text: string,
-  list: { readonly range: Range; readonly items: readonly { range: Range }[] },
-  items: readonly string[],
-): TextEdit {
-  const last = list.items.at(-1)?.range;
-  if (!last) return insertAt(list.range.start + 1, items.join(', '));
-  return addItemAfter(text, last, items.join(startsLine(text, last.start) ? ',\n' : ', '));
-}
-
 /** Removes an item and its comma. If it is the only setting of a `config` call, removes the whole call. */
-export function removeItem(text: string, { start, end }: Range): TextEdit | undefined {
+export function removeItem(file: FileFacts, { start, end }: Range): TextEdit | undefined {
+  const { text } = file;
+  const list = exprsAt(file, { start, end }).find((e) => e.kind === 'list' && e.bare);
+  const call = list && parentOf(file, list);
+  // With parentheses, the call may be an operand or the value of `do:`.
+  if (call?.kind === 'call' && call.name === 'config') return text[call.callee.end] === '(' ? undefined : removeLines(text, call.range);
   const following = /^\s*,\s*/.exec(text.slice(end, end + 400));
   if (following) return replace({ start, end: end + following[0].length }, '');
   const from = Math.max(0, start - 400);
   const before = text.slice(from, start);
-  const call = /\bconfig[ (]:\w+,(?:\s*[\w.:]*\w,)?\s*$/.exec(before);
-  if (call) return call[0].includes('(') ? undefined : removeLines(text, { start: from + call.index, end });
   const opening = /\[\s*$/.exec(before);
   if (opening)
     return replace({ start: from + opening.index + 1, end: end + (/^\s*/.exec(text.slice(end, end + 400))?.[0].length ?? 0) }, '');
@@ -86,19 +70,15 @@ export const withoutOwnPath = (ownPath: string, edits: readonly (SuggestedEdit |
 /** Adds `key: value` after an existing setting, if that is also written as a keyword pair. */
 export function addSettingAfter(project: ProjectFacts, { path, range }: ConfigEntry, pair: string): SuggestedEdit | undefined {
   return editIn(project, path, (text) =>
-    /^\w+[?!]?:\s/.test(text.slice(range.start, range.end)) ? addItemAfter(text, range, pair) : undefined,
+    /^\w+[?!]?:\s/.test(text.slice(range.start, range.end)) ? insertAfter(text, { range }, pair) : undefined,
   );
 }
 
 /** Adds a `config` call below the top-level one that holds a setting. */
-export function addConfigAfter(project: ProjectFacts, { path, range }: Place, call: string): SuggestedEdit | undefined {
-  return editIn(project, path, (text) => {
-    const head = [...text.slice(0, range.start).matchAll(/^[a-z]\w*/gm)].at(-1);
-    // The call ends before the next line that starts at column 0 and closes no bracket.
-    const rest = text.slice(range.end);
-    const { length } = rest.slice(0, /\n[^\s\])}]/.exec(rest)?.index).trimEnd();
-    return head?.[0] === 'config' ? insertAt(range.end + length, `\n\n${call}`) : undefined;
-  });
+export function addConfigAfter({ sources }: ProjectFacts, { path, range }: Place, call: string): SuggestedEdit | undefined {
+  const script = sources.at(path)?.facts().script;
+  const statement = script && statementsOf(script).find((e) => labelOf(e) === 'config' && contains(e.range, range));
+  return statement && { ...insertAt(statement.range.end, `\n\n${call}`), path };
 }
 
 /** Appends an option to a keyword list. If `options` is a variable or attribute, edits the list at its definition. */

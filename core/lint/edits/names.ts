@@ -1,7 +1,9 @@
+import { bindingCreatedBy, bindingsUsedIn } from '../../analysis/values/bindings';
+import { precedes } from '../../analysis/values/data-flow';
 import { nameInPattern, wholeValueVariables } from '../../analysis/values/pattern-matching';
 import { type CodeUnit, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import type { TextEdit } from '../../text/positions';
+import { contains, type TextEdit } from '../../text/positions';
 import { insertAt, replace } from './basic';
 
 const functionNamesIn = onceFor((scope: ModuleDef | FileFacts, file: FileFacts) => {
@@ -31,4 +33,12 @@ export function variableOfPattern(file: FileFacts, pattern: Expr, wanted: string
   if (own) return { name: own, edits: [] };
   const [name, [unused]] = [freshName(file, pattern, wanted), wholeValueVariables(pattern)];
   return { name, edits: [unused ? replace(unused.range, name) : insertAt(pattern.range.end, ` = ${name}`)] };
+}
+
+/** Whether a variable of `e` is bound again between the offset `from` and `target`, to which an edit moves `e`. */
+export function isReboundBefore(file: FileFacts, target: Expr, e: Expr, from = e.range.end): boolean {
+  const names = bindingsUsedIn(file, e).flatMap(({ name, at }) => (contains(e.range, at.range) ? [] : name));
+  return exprsIn(file, functionClauseOf(file, target) ?? file).some(
+    (other) => other.range.start >= from && names.includes(bindingCreatedBy(file, other)?.name ?? '') && precedes(file, other, target),
+  );
 }

@@ -16,11 +16,13 @@ const twice = 'or a repeated request counts twice.';
 const messages: Readonly<Record<RepeatRisk['kind'], (name: string, protection: Protection) => string>> = {
   limit: (name, protection) =>
     `\`${name}\` is checked before ${protection}. Put this check inside, with a current value and all that it allows, or two requests can both pass it.`,
+  'attempt limit': (name) =>
+    `Parallel attempts all pass \`${name}\` before one is counted. Count each attempt before it is made, and refuse it if its new count is over the limit.`,
   'old amount': (name, protection) =>
     `\`${name}\` is read before ${protection}, and passed on. Read it inside, or the update still uses the old value.`,
   check: (name, protection) => `\`${name}\` is read before ${protection}. Move this check inside, ${twice}`,
   'old struct': (name, protection) =>
-    `\`${name}\` is read from a struct that was loaded before ${protection}. Lock and reload that row inside, and check it there, ${twice}`,
+    `\`${name}\` depends on a struct that was loaded before ${protection}. Lock and reload that row inside, and check it there, ${twice}`,
   filter: (name, protection) => `This query picks rows by \`${name}\` before ${protection}. Run it inside, and lock its rows too, ${twice}`,
   'more checks': (name, protection) =>
     `\`${name}\` is read before ${protection}, and further callers have such checks. Move each inside, ${twice}`,

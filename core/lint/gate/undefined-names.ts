@@ -23,18 +23,20 @@ function unboundNamesIn(file: FileFacts): readonly EditFault[] {
     if (e.kind === 'attribute' && !moduleOf(file, e)?.attributes.has(e.name))
       return { reason: `reads \`@${e.name}\`, which is not set`, name: `@${e.name}` };
     if (e.kind !== 'variable' || /^(?:_$|__|&)/.test(e.name) || bindingCreatedBy(file, e) || isMacroSyntax(file, e)) return [];
-    if (!bindingOf(file, e)) return { reason: `uses the unbound variable \`${e.name}\``, name: e.name };
+    // No caveat excuses this: it may name the variable for another reason.
+    if (!bindingOf(file, e)) return { reason: `uses the unbound variable \`${e.name}\`` };
     return e.name.startsWith('_') ? { reason: `uses the underscored variable \`${e.name}\`` } : [];
   });
 }
 
 /**
  * Whether `e` may be macro syntax rather than a real variable or call: `a` and `count` in an Ecto query, a pattern of `match?`, or `binary`
- * after `::`.
+ * after `::`. A receiver, a pinned value and the body of a closure are real code under any macro.
  */
 export function isMacroSyntax(file: FileFacts, e: Expr): boolean {
   for (const above of ancestorsOf(file, e)) {
-    if (above.kind === 'unary' && above.operator === '^') return false;
+    if (above.kind === 'fn' || (above.kind === 'unary' && above.operator === '^')) return false;
+    if ((above.kind === 'call' || above.kind === 'capture') && above.receiver === e) return false;
     if (above.kind === 'binary' && above.operator === '::' && contains(above.right.range, e.range)) return true;
     if (above.kind === 'call' && (queryModules.includes(above.module ?? '') || (isImported(file, above) && above.module !== 'Kernel')))
       return true;

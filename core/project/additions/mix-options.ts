@@ -1,9 +1,10 @@
 /** Finds the options of a mix.exs, and adds dependencies to it. */
-import { bodiesOf, dependenciesInFileOf, directDefinitionsOf, resultsOf } from '../../analysis/values/data-flow';
+import { bindingOf } from '../../analysis/values/bindings';
+import { bodiesOf, calledFunction, clausesOf, dependenciesInFileOf, directDefinitionsOf, resultsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, firstFound, functionsIn, textOf } from '../../elixir/facts';
-import { type Expr, type List, valueOfPair } from '../../elixir/ir';
+import { type Call, calledName, type Expr, isVariable, type List, valueOfPair } from '../../elixir/ir';
 import type { TextEdit } from '../../text/positions';
-import { type Doubt, insertItems, isWrittenList, syntaxDoubtIn } from './items';
+import { type Doubt, dropsOnlyBlanks, insertItems, isWrittenList, syntaxDoubtIn } from './items';
 
 export const dependencyCode = ({ name, requirement }: { readonly name: string; readonly requirement: string }): string =>
   `{:${name}, ${JSON.stringify(requirement)}}`;
@@ -17,13 +18,28 @@ export function mixOptionOf(file: FileFacts, owner: 'project' | 'application', k
   return firstFound(body ? dependenciesInFileOf(file, body) : [], (e) => valueOfPair(e, key));
 }
 
-/** The first written list that is part of the value on every path. A pipeline is taken to keep the items of the list that it starts with. */
+const keepingFunctions = /^(?:Enum\.(?:concat|uniq|sort|sort_by|reverse)|List\.flatten|Keyword\.(?:merge|put|put_new)|Kernel\.\+\+)$/;
+
+/** Whether the result of a call has all items of its first argument. A function of the file may only add to them. */
+function keepsItems(file: FileFacts, call: Call): boolean {
+  const def = calledFunction(file, call);
+  const has = (e: Expr | undefined, list: Expr): boolean => {
+    if (e?.kind === 'binary') return e.operator === '++' && (has(e.left, list) || has(e.right, list));
+    if (e?.kind === 'call') return keepingFunctions.test(calledName(e)) && has(e.args[0], list);
+    if (e?.kind === 'list') return has(e.tail, list);
+    return e?.kind === 'variable' && isVariable(list, e.name) && bindingOf(file, e)?.source.from === 'parameter';
+  };
+  if (!def) return keepingFunctions.test(calledName(call)) || dropsOnlyBlanks(call);
+  return clausesOf(def).every(({ patterns: [list], body }) => list && resultsOf(body).every((result) => has(result, list)));
+}
+
+/** The first written list that is part of the value on every path. */
 export function listWithin(file: FileFacts, e: Expr | undefined, hops = 12): List | undefined {
   if (!e || hops === 0) return undefined;
   if (isWrittenList(file, e)) return e;
   const within = (part: Expr | undefined) => listWithin(file, part, hops - 1);
   if (e.kind === 'binary' && e.operator === '++') return within(e.left) ?? within(e.right);
-  if (e.kind === 'call' && e.piped) return within(e.args[0]);
+  if (e.kind === 'call' && e.piped) return keepsItems(file, e) ? within(e.args[0]) : undefined;
   const [only, other] = e.kind === 'block' ? e.body.slice(-1) : directDefinitionsOf(file, e);
   return other ? undefined : within(only);
 }

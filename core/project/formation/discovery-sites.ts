@@ -1,5 +1,6 @@
 /** Finds the places in the project's code that configure node discovery. */
 
+import { registerDerive } from '../../analysis/sources/file-queries';
 import { roleOf } from '../../analysis/sources/file-role';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
@@ -114,6 +115,7 @@ export const discoverySitesIn = (file: FileFacts): readonly DiscoverySite[] => [
   ...dnsClusterSites(file),
   ...flameSites(file),
 ];
+registerDerive(discoverySitesIn);
 
 function isConditional(file: FileFacts, e: Expr): boolean {
   const isOnEnvironment = (condition: Expr): boolean => containsLabel(condition, /^(?:config_)?env$/);

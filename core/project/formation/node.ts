@@ -290,7 +290,9 @@ function cookieOf(project: ProjectFacts, { start, release, container, script }: 
     const holes = unknownPartsIn(given.value).filter((hole) => !hole.isEmpty);
     const secret = holes.find((hole) => hole.isSecret)?.unread;
     const value = secret ? 'secret' : holes.length === 0 ? 'literal' : 'variable';
-    const cookieText = given === flag ? given.value : start.lookUp('RELEASE_COOKIE');
+    const written = given === flag ? given.value : start.lookUp('RELEASE_COOKIE');
+    // The secrets of an ignored template are read as asterisks, which say nothing about the real cookie.
+    const cookieText = project.ignored.size > 0 && /\*\*/.test(literalOf(written) ?? '') ? [opaquePart] : written;
     const origin = secret?.reason ?? (given === flag ? '`-setcookie`' : '`RELEASE_COOKIE`');
     return {
       cookie: given.place ? { value, origin, place: given.place } : unknownSetting(given.value, undefined),

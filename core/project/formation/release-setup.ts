@@ -305,6 +305,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
+    ignoredPaths: [...project.ignored].map(relative),
     imagePaths: files.flatMap(({ kind, path }) => (kind === 'image' ? relative(path) : [])),
     mentioned: [...new Set(mentioned)],
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),

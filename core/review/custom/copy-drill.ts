@@ -5,19 +5,22 @@ import type { Copy } from '../../analysis/replication/copies';
 import type { Code } from '../../analysis/summaries/project-code';
 import { drillVersionLine } from '../../text/elixir';
 
-const drill = (write: string, observe: string): string => `netsplit drill --write '${write}' --observe '${observe}' --scenario cut`;
-
-/** Returns the same drill as a file, for an editor, which has no command line. Returns undefined for any other command. */
-export function drillAsFile(command: string): string | undefined {
-  const [, write, observe] = /^netsplit drill --write '(.+)' --observe '(.+)' --scenario cut$/.exec(command) ?? [];
-  return write && `${drillVersionLine}\n\ndrill "no write is lost" do\n  scenarios [:cut]\n  write ${write}\n  observe(${observe})\nend`;
+export interface CopyDrill {
+  readonly command: string;
+  /** The same drill as a file, for an editor, which has no command line. */
+  readonly file: string;
 }
+
+const drill = (write: string, observe: string): CopyDrill => ({
+  command: `netsplit drill --write '${write}' --observe '${observe}' --scenario cut`,
+  file: `${drillVersionLine}\n\ndrill "no write is lost" do\n  scenarios [:cut]\n  write ${write}\n  observe(${observe})\nend`,
+});
 
 /** The capitals stand for code that only the user can supply. */
 export const drillTemplate = drill('WRITE(i)', 'LIST_WRITTEN()');
 
 /** Uses the module's own functions, if they have the shape of a set or of a map. */
-export function drillOf(code: Code, copy: Copy): string {
+export function drillOf(code: Code, copy: Copy): CopyDrill {
   const writer = writerOf(code, copy);
   if (!writer || writer.callback || writer.minArity < 1 || writer.minArity > 2) return drillTemplate;
   const isSet = writer.minArity === 1;

@@ -14,7 +14,7 @@ import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
-import { dependenciesLacking } from '../../project/missing-packages';
+import { lacksPackage } from '../../project/missing-packages';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { isInLibclusterConfig, isTopologyFileUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isOneOf } from '../../text/one-of';
@@ -79,7 +79,7 @@ function* checkDuplicateNames(file: FileFacts): Iterable<Finding> {
         related: [{ message: 'The other topology with this name.', range: first.nameRange ?? first.range }],
         suggestions: () =>
           sameValue(file, first.options, topology.options)
-            ? suggestFix('Remove this copy of the topology', removeItem(file.text, entry.range))
+            ? suggestFix('Remove this copy of the topology', removeItem(file, entry.range))
             : suggestUniqueTopologyName(file, topology, nameRange),
       };
   }
@@ -172,8 +172,8 @@ function* checkMissingPackages(file: FileFacts, project: ProjectFacts): Iterable
   for (const topology of topologiesIn(file)) {
     const { strategy, strategyName = '', nameRange } = topology;
     const name = packageOfStrategy(strategyName);
-    const list = name !== undefined && dependenciesLacking(project, name);
-    if (!strategy || !list || project.package || project.code.defines(strategyName)) continue;
+    if (!strategy || name === undefined || project.umbrella || !lacksPackage(project, name)) continue;
+    if (project.package || project.code.defines(strategyName)) continue;
     if (!isOneOf(roleOf(file.path), 'production', 'setting') || isTopologyFileUnused(file.path, false, project)) continue;
     const others = [...project.dependencies.keys()].filter((other) => other !== 'libcluster');
     // A package of strategies depends on libcluster, and may be a fork of the missing one.
@@ -190,7 +190,7 @@ function* checkMissingPackages(file: FileFacts, project: ProjectFacts): Iterable
       ...offering(() =>
         isLeftOver
           ? noEdit('Another package connects the nodes, so this topology may be left over and meant to go.')
-          : suggestPackage(project, name, list, isInLibclusterConfig(file, topology)),
+          : suggestPackage(project, name, isInLibclusterConfig(file, topology)),
       ),
     };
   }

@@ -10,9 +10,10 @@ import {
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
-import { addItemAfter, withoutOwnPath } from '../../lint/edits/lists';
+import { withoutOwnPath } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import type { Context, Finding, Rule } from '../../lint/rule';
+import { insertAfter } from '../../project/additions/items';
 import { configIn, effectiveSettingOf } from '../../project/config';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
@@ -166,9 +167,7 @@ function* checkUnusedHyparviewSettings(file: FileFacts, context: Context, entry:
   const manager = setting ? valueName(setting) : isNowhere ? 'partisan_pluggable_peer_service_manager' : undefined;
   if (manager === undefined || !partisanManagers.has(manager) || manager.includes('hyparview')) return;
   const hyparview = ':partisan_hyparview_peer_service_manager';
-  const added = isWrittenAsKeywordPair(file, entry)
-    ? addItemAfter(file.text, entry.range, `peer_service_manager: ${hyparview}`)
-    : undefined;
+  const added = isWrittenAsKeywordPair(file, entry) ? insertAfter(file.text, entry, `peer_service_manager: ${hyparview}`) : undefined;
   const switched = setting ? { path: setting.path, ...replace(setting.value.range, hyparview) } : added;
   yield {
     range: entry.keyRange,

@@ -2,6 +2,7 @@ import { clusterRegistriesOf } from '../../analysis/nodes/cluster-registry';
 import { type Code, codeAround, onceForName } from '../../analysis/summaries/project-code';
 import { withSeparateBudget } from '../../elixir/step-budget';
 import type { Rule } from '../../lint/rule';
+import { globalChildrenTies } from './analysis/rooms/global-children';
 import { roomsOf } from './analysis/rooms/rooms';
 import type { Tie } from './analysis/rooms/tie';
 import { tiesOf } from './analysis/rooms/ties';
@@ -16,14 +17,26 @@ export default {
   hasSuggestions: true,
   whyNoEdit: 'Only you can tell whether this is meant for one node, and where its state should be kept if not.',
   readsSummaries: true,
-  triggers: { everyFileIf: ({ code }) => clusterRegistriesOf(code).length > 0 },
+  triggers: {
+    words: ['which_children'],
+    when: (_, { code }) => clusterRegistriesOf(code).length === 0 && code.mentions(':global'),
+    everyFileIf: ({ code }) => clusterRegistriesOf(code).length > 0,
+  },
 
   *check(file, { project }) {
     if (!project) return;
-    for (const tie of tiesIn(codeAround(file, project))) {
+    const code = codeAround(file, project);
+    const ties = tiesIn(code);
+    for (const tie of [...ties, ...globalChildrenTies(code, file)]) {
       if (tie.path !== file.path) continue;
       const related = (tie.alike ?? []).map(({ path, range }) => ({ path, range, message: 'The same applies here.' }));
-      yield { range: tie.range, message: tie.message, related, suggestions: () => cureTie(project, tie) };
+      yield {
+        range: tie.range,
+        message: tie.message,
+        related,
+        ...(tie.isUncertain && { severity: 'info' }),
+        suggestions: () => cureTie(project, tie, ties),
+      };
     }
   },
 } satisfies Rule;

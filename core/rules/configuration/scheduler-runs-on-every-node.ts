@@ -1,14 +1,12 @@
 import type { FileFacts } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
-import { compareVersions } from '../../libraries/versions';
 import { suggestFix } from '../../lint/edits/code';
 import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Rule } from '../../lint/rule';
-import { startConditionOf } from '../../project/child-conditions';
 import { configIn } from '../../project/config';
-import { type ChildPlace, type ProjectFacts, versionOf } from '../../project/project';
+import type { ProjectFacts } from '../../project/project';
+import { repeatedSchedulersOf, schedulersOf } from '../../project/schedulers';
 import { isInSingletonWrapper } from '../../project/single';
-import { findSingletonJob, schedulersOf } from './analysis/quantum';
 
 export default {
   id: 'scheduler-runs-on-every-node',
@@ -22,25 +20,16 @@ export default {
 
   *check(file, { project }) {
     const schedulers = project && schedulersOf(project);
-    if (!schedulers || schedulers.size === 0 || compareVersions(versionOf(project, 'quantum') ?? '0', '3') < 0) return;
+    if (!schedulers || schedulers.size === 0) return;
     yield* checkIgnoredGlobalOption(file, project, schedulers);
     if (!project.hasSigns) return;
-    for (const scheduler of schedulers) {
-      const places = (project.children.get(scheduler) ?? []).filter(
-        (place) => place.path === file.path && !isSingletonOrConditional(project, place),
-      );
-      const job = places.length > 0 ? findSingletonJob(project, scheduler) : undefined;
-      if (job) for (const { range } of places) yield { range, message: duplicateJobsMessage, related: [job] };
-    }
+    for (const { start, job } of repeatedSchedulersOf(project, file.path))
+      yield { range: start.range, message: duplicateJobsMessage, related: [job] };
   },
 } satisfies Rule;
 
 const duplicateJobsMessage =
   'Duplicate scheduled jobs: every node starts this Quantum scheduler, so each job runs once per node. Run it under `Highlander`, or use Oban’s cron.';
-
-/** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
-const isSingletonOrConditional = (project: ProjectFacts, place: ChildPlace): boolean =>
-  isInSingletonWrapper(project, place) || startConditionOf(project, place) !== undefined;
 
 /** Reports the `global` option in a scheduler's config or in its `use` line. */
 function* checkIgnoredGlobalOption(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
@@ -52,7 +41,7 @@ function* checkIgnoredGlobalOption(file: FileFacts, project: ProjectFacts, sched
   );
   for (const { name, range } of [...configured, ...declared].filter(({ name }) => schedulers.has(name)))
     yield alreadyRunsOnOneNode(project, name)
-      ? { range, message: needlessOptionMessage, suggestions: () => suggestFix('Remove the global option', removeItem(file.text, range)) }
+      ? { range, message: needlessOptionMessage, suggestions: () => suggestFix('Remove the global option', removeItem(file, range)) }
       : { range, message: ignoredOptionMessage, severity: 'error' };
 }
 

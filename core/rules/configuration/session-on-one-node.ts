@@ -9,9 +9,10 @@ import { bareFunctionNames } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
-import { isInProduction } from '../../project/environment';
+import { productionSettingsOf } from '../../project/config';
 import { runsMultipleInstances } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
+import { runsWithoutPeers } from './analysis/session-peers';
 
 const librarySessionStores = new Map(libraries.flatMap(({ sessions = {} }) => Object.entries(sessions)));
 
@@ -38,16 +39,20 @@ export default {
       const advice = adviceForLocalSessionPlug(file, e, project);
       if (advice !== undefined) yield localSessionFinding(e, advice);
     }
-    for (const [child, { store, unless, below, advice }] of librarySessionStores) {
+    for (const [child, { store, unless, below, advice, peers }] of librarySessionStores) {
       if (store || !childrenIn(file).some(({ module }) => module === child)) continue;
       if (unless?.some((key) => isSetInProduction(project, key, below))) continue;
+      if (peers && !runsWithoutPeers(project, child, peers)) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
-        yield localSessionFinding(start, advice);
+        yield { ...localSessionFinding(start, advice), ...(peers && { whyNoEdit: () => ({ message: whyNoPeersEdit }) }) };
       }
     }
   },
 } satisfies Rule;
+
+const whyNoPeersEdit =
+  'A node that joins gives up its own sessions, and it joins only if the nodes are connected before this child starts.';
 
 const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || runsMultipleInstances(project);
 
@@ -79,7 +84,7 @@ function adviceForLocalSessionPlug(file: FileFacts, { args: [plug, given] }: Cal
 
 /** Whether the production config sets `key`, nested under `below` if that is given. */
 function isSetInProduction(project: ProjectFacts, key: string, below?: string): boolean {
-  return project.config.filter(isInProduction).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
+  return productionSettingsOf(project.config).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
 }
 
 function localSessionFinding({ range }: Pick<Expr, 'range'>, advice: string): Finding {

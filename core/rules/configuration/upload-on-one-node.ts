@@ -4,10 +4,9 @@ import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { fileCopyFunctions } from '../../libraries/ets';
 import type { Rule } from '../../lint/rule';
 import { clusterEvidenceOf, runsMultipleInstances } from '../../project/evidence';
-
-const fileCopyFunctions = ['cp', 'copy', 'rename'].flatMap((name) => [`File.${name}`, `File.${name}!`]);
 
 export default {
   id: 'upload-on-one-node',

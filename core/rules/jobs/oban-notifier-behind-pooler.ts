@@ -2,7 +2,7 @@ import { enginesWithoutPostgres } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { isInProduction } from '../../project/environment';
+import { productionSettingsOf } from '../../project/config';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import { unconditionalStartFlagsIn } from '../../project/topologies';
 import { hasCrontab, isSetting, moduleOfSetting } from './analysis/oban';
@@ -18,11 +18,9 @@ export default {
 
   *check(file, { project }) {
     if (!project?.dependencies.has('oban') || coverageOf(project, 'oban') === 'incompatible') return;
-    for (const entry of project.config.filter(isInProduction)) {
+    for (const entry of productionSettingsOf(project.config)) {
       if (entry.path !== file.path || !isSetting('repo')(entry)) continue;
-      const settings = project.config.filter(
-        (other) => other.app === entry.app && other.keys[0] === entry.keys[0] && isInProduction(other),
-      );
+      const settings = productionSettingsOf(project.config).filter((other) => other.app === entry.app && other.keys[0] === entry.keys[0]);
       const pooled = poolerOf(project, moduleOfSetting(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const crontab = compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0 ? settings.find(hasCrontab) : undefined;

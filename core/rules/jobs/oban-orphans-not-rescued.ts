@@ -6,8 +6,7 @@ import { otherPlugins } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { isUnconditional } from '../../project/config';
-import { isInProduction } from '../../project/environment';
+import { isUnconditional, productionSettingsOf } from '../../project/config';
 import { isApplication } from '../../project/evidence';
 import { relatedLocation } from '../../project/formation/problem';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
@@ -28,10 +27,10 @@ export default {
     // Skip Oban before 2.11, which has no Lifeline, and packages, whose config only applies to their own development.
     if (!project || !isProductionPath(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
     if (coverageOf(project, 'oban') === 'incompatible' || project.package) return;
-    const production = project.config.filter(isInProduction);
+    const production = productionSettingsOf(project.config);
     const instances = [...groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`).values()];
     for (const settings of instances.filter((each) => each.some(isSetting('queues')))) {
-      const lists = effectiveSettings(settings.filter(isSetting('plugins')));
+      const lists = lastSettings(settings.filter(isSetting('plugins')));
       const isEmpty = lists.every(({ value }) => value.kind === 'list' && value.items.length === 0);
       const isOban = settings[0]?.keys[0] === 'Oban' || settings.some(isSetting('lifeline'));
       const range = isEmpty && isOban ? queuesKeyRange(file, settings) : pluginListRange(file, lists, isOban);
@@ -43,7 +42,7 @@ export default {
       if (workers.length === 0) continue;
       const rescues = project.code.gather([/Lifeline|["']executing["']/, /Oban|oban_jobs/], rescuesIn);
       const isUnknown = (plugin: string): boolean => !otherPlugins.test(plugin) && !project.code.defines(plugin);
-      const hasUnknownPlugin = lists.some((list) => pluginsOf(list)?.some(isUnknown));
+      const hasUnknownPlugin = settings.filter(isSetting('plugins')).some((list) => pluginsOf(list)?.some(isUnknown));
       const isInDoubt = rescues.length > 0 || hasUnknownPlugin || !queues.some(({ value }) => value.kind === 'list');
       const matters = workers.some((worker) => worker.isUniqueForEver) || lostJobsMatter(workers, settings);
       const rescuer = instances.find((other) => jobTableIdOf(other) === jobTableIdOf(settings) && mayHaveLifeline(other));
@@ -81,15 +80,15 @@ const isDisabledOrEmpty = ({ value, evaluated }: ConfigEntry): boolean =>
   isDisabled(evaluated) || (value.kind === 'list' && value.items.length === 0);
 
 const mayHaveLifeline = (settings: readonly ConfigEntry[]): boolean =>
-  effectiveSettings(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated)) ||
-  effectiveSettings(settings.filter(isSetting('plugins'))).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
+  settings.filter(isSetting('lifeline')).some(({ evaluated }) => !isDisabled(evaluated)) ||
+  settings.filter(isSetting('plugins')).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
 
 /** Whether the plugin may rescue jobs. An unknown `Oban.` plugin counts, as it may be Lifeline's successor. */
 const mayRescue = (plugin: string): boolean => /^Oban\.|Lifeline$/.test(plugin) && !otherPlugins.test(plugin);
 
 /** Returns the setting `key` if it is one of `atoms` on every node. A conditional setting alone may apply to only one node role. */
 function settingOnAllNodes(settings: readonly ConfigEntry[], key: string, atoms: readonly string[]): ConfigEntry | undefined {
-  const entries = effectiveSettings(settings.filter(isSetting(key)));
+  const entries = settings.filter(isSetting(key));
   return entries.every(({ value }) => atoms.some((atom) => isAtom(value, atom))) ? entries.find(isUnconditional) : undefined;
 }
 
@@ -111,11 +110,8 @@ function queuesKeyRange(file: FileFacts, settings: readonly ConfigEntry[]): Rang
   return first?.path === file.path ? first.keyRange : undefined;
 }
 
-/**
- * Returns the settings that may be in effect: the last unconditional one (a check of the Mix environment does not count as a condition),
- * and all later ones.
- */
-const effectiveSettings = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
+/** Returns the last unconditional setting and all later ones. Earlier keyword lists merge into these, so they need no finding or edit. */
+const lastSettings = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
   settings.slice(Math.max(settings.map(isUnconditional).lastIndexOf(true), 0));
 
 /** Returns the modules in a plugin list, or undefined if any is unknown. */

@@ -1,7 +1,9 @@
 import { lookUp } from '../../analysis/values/evaluation/value';
 import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
+import { entriesAround, productionSettingsOf } from '../../project/config';
 import type { ProjectFacts } from '../../project/project';
+import type { Place } from '../../text/positions';
 import { obanOptionsIn, optionsOfPlugin, periodInMilliseconds, workersIn } from './analysis/oban';
 import { laterRescueSuggestions } from './edits/oban';
 
@@ -24,6 +26,7 @@ export default {
       const rescued = given ? periodInMilliseconds(given) : hour;
       const [slowest, ...others] = rescued === undefined ? [] : workersSlowerThan(project, rescued);
       if (!options || !slowest || rescued === undefined) continue;
+      if (isSetElsewhere(project, { path: file.path, range: (given ?? options).expr.range })) continue;
       yield {
         range: (given ?? options).expr.range,
         message: `Job can run twice: Lifeline restarts it after ${formatDuration(rescued)}, but \`${slowest.name}\` may run for ${formatDuration(slowest.milliseconds)}. Raise \`rescue_after\`.`,
@@ -33,6 +36,14 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Whether other configuration replaces the value at this place, or merges a `rescue_after` into these options. */
+function isSetElsewhere({ config }: ProjectFacts, place: Place): boolean {
+  const [written, production] = [entriesAround(config, place), productionSettingsOf(config)];
+  const own = written.find((entry) => production.includes(entry));
+  if (!own) return written.length > 0;
+  return production.some(({ app, keys }) => app === own.app && keys.join() === [...own.keys, 'rescue_after'].join());
+}
 
 /** Returns the retryable workers whose timeout exceeds `limit` (in ms), the slowest first. */
 function workersSlowerThan({ code }: ProjectFacts, limit: number) {

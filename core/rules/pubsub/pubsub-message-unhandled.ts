@@ -31,6 +31,7 @@ export default {
   severity: 'warning',
   hasSuggestions: true,
   whyNoEdit: 'The edit adds a clause only to a GenServer, a LiveView, a channel or a GenStage, whose result it knows.',
+  readsPrevious: true,
   triggers: { words: ['handle_info'] },
 
   *check(file, { project, previous }) {

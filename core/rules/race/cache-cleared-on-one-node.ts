@@ -32,7 +32,7 @@ export default {
             'Stale cache on other nodes: only the local cache changes, so they keep the old value. Broadcast the change, and add an expiry for nodes that miss it.',
           suggestions: () => multicastSuggestions(file, range),
           unless: [
-            { unless: 'the cache expires', cache },
+            { unless: 'the entry expires', cache, change: { function: fn, at } },
             { unless: 'the cache holds no rows', cache },
             { unless: 'other nodes renew the cache', cache },
             { unless: 'no row is written with it', cache, change: { function: fn, at } },

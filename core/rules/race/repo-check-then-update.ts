@@ -39,7 +39,7 @@ export default {
         !twice && !isTaken ? guardAt(file, test, 'No step behind this check is known to do harm if it runs twice.') : undefined;
       const claim = claimBefore(file, transition, twice?.at ?? update);
       const isProtectedBy = harmless ? undefined : lockProtectionTest(code, file, row);
-      const race = { ...raceOf(file, project, transition, twice), checked: possibleRowSourcesOf(file, row), isProtectedBy };
+      const race = { ...raceOf(file, project, transition, twice), checked: possibleRowSourcesOf(file, row, update), isProtectedBy };
       const database = databaseOf(file, project, read ?? update);
       const isSqlite = database === 'SQLite3';
       const finding = rankRaceFinding(file, project, race, {

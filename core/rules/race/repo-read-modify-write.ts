@@ -44,7 +44,7 @@ export default {
       const increments = rowIncrementSuggestions(file, project, first, checks);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
-      const checked = [...possibleRowSourcesOf(file, row), ...(read ? [read] : [])];
+      const checked = [...possibleRowSourcesOf(file, row, update), ...(read ? [read] : [])];
       const race = { write: update, checked, field, stake, isProtectedBy: lockProtectionTest(code, file, row) };
       const finding = rankRaceFinding(file, project, race, {
         range: value?.range ?? update.callee,
@@ -59,7 +59,7 @@ export default {
       yield downgradeIfOneOff(file, update, finding);
     }
     for (const { update, row, field, value, read } of mapUpdates(file, project)) {
-      const checked = [...possibleRowSourcesOf(file, row), ...(read ? [read] : [])];
+      const checked = [...possibleRowSourcesOf(file, row, update), ...(read ? [read] : [])];
       const race = { write: update, checked, field, isProtectedBy: lockProtectionTest(code, file, row) };
       const finding = rankRaceFinding(file, project, race, {
         range: value.range,

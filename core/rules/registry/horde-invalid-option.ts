@@ -3,6 +3,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { children, type Expr, isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
+import { withConflicts } from '../../lint/conflicts';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { type Attempt, noEdit, offering } from '../../lint/edits/attempt';
 import { replace } from '../../lint/edits/basic';
@@ -40,9 +41,9 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
         message:
           'Unsupported `keys` option: Horde supports only `keys: :unique` and raises at startup. Use unique keys, or `:pg` for keys that processes share.',
         suggestions: () =>
-          suggestFix(
-            { title: 'Use unique keys', caveat: 'Move keys that several processes share to `:pg`.' },
-            given.keys && replace(given.keys.range, 'keys: :unique'),
+          withConflicts(
+            [{ range: start.at, message: 'Only one process could then register under a key. Move shared keys to `:pg`.' }],
+            suggestFix('Use unique keys', given.keys && replace(given.keys.range, 'keys: :unique')),
           ),
       };
     const required = start.module === 'Horde.Registry' ? 'keys: :unique' : 'strategy: :one_for_one';
@@ -83,7 +84,7 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 function ignoredOptionSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): Attempt {
   if (name in ignoredOptions)
     return name === 'partitions'
-      ? suggestFix('Remove partitions', removeItem(file.text, range))
+      ? suggestFix('Remove partitions', removeItem(file, range))
       : noEdit('This option must move elsewhere, and removing it would lose what it asks for.');
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
   return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];

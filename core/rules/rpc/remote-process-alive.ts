@@ -23,7 +23,7 @@ import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startSitesOfModule } from '../../project/sites';
 import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
-import { clusterLookupFlow, messagesBehind, resolverGetting } from './analysis/found-processes';
+import { clusterLookupFlowIn, messagesBehind, resolverGetting } from './analysis/found-processes';
 import { isStoredWithThisNode } from './analysis/stored-node';
 import { runOnPidNodeSuggestions } from './edits/remote-pid';
 
@@ -63,7 +63,7 @@ export default {
       const given = use.kind === 'call' ? use.args[stop ? 1 : 0] : listGivenTo(file, use);
       if (!given || enclosingRunnersOf(file, use).includes('rescue') || checksNodeOfPid(file, given)) continue;
       if (stop && !isLocalName(file, stop.args[0])) continue;
-      const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
+      const [source] = clusterLookupFlowIn(code).into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
       const evidence = source ? lookupEvidence(source) : use.kind === 'call' && remotePidEvidenceFor(file, given, project);
       if (!evidence || isLocal(source) || (stop && mayBeHordeSupervisor(file, stop, project))) continue;
       if (isStoredWithThisNode(file, use, given, source?.exit)) continue;

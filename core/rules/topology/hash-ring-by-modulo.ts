@@ -28,7 +28,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
-  whyNoEdit: 'The edit must change every such choice of a node, and needs the key and the choice in one function.',
+  whyNoEdit: 'The edit must change every such choice of a node, and needs the key unchanged from its hash to the choice, in one function.',
   triggers: { calls: hashFunctions, pattern: /\bNode\b|nodes\b/ },
 
   *check(file, { project }) {

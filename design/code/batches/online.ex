@@ -36,7 +36,7 @@ defmodule MyApp.Thing do
 
   @doc "Lists the user until this process exits, leaves, or enters as another user."
   @spec enter(id) :: :ok
-  def enter(id) when id != nil do
+  def enter(id) when id != nil and not is_list(id) do
     id = to_string(id)
 
     # One id that Postgres rejects would fail every later write.

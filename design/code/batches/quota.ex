@@ -13,9 +13,18 @@ defmodule MyApp.Thing do
   @limit 1_000
   @period 86_400
   @interval 5_000
+  # A batch that timed out may have been stored. Entries are numbered, and the writer's highest
+  # number commits with them, so a retry skips those that have counted.
   @add """
-  INSERT INTO "thing" AS t (period, client, used)
-  SELECT * FROM unnest($1::bigint[], $2::text[], $3::bigint[])
+  WITH writer AS (
+    INSERT INTO "thing_writers" AS w (id, previous, highest) VALUES ($1, 0, $2)
+    ON CONFLICT (id) DO UPDATE SET previous = w.highest, highest = greatest(w.highest, $2)
+    RETURNING previous
+  )
+  INSERT INTO "thing" AS t (period, client, used) SELECT period, client, amount
+  FROM unnest($3::bigint[], $4::text[], $5::bigint[], $6::bigint[])
+    AS batch (period, client, amount, number)
+  WHERE number > (SELECT previous FROM writer)
   ON CONFLICT (period, client) DO UPDATE SET used = t.used + excluded.used
   RETURNING period, client, used
   """
@@ -28,10 +37,14 @@ defmodule MyApp.Thing do
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`."
-  @spec check(String.t() | integer | atom) :: :ok | {:error, {:retry_after, pos_integer}}
+  @doc """
+  Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`. Raises if Postgres could not
+  store the client's id.
+  """
+  @spec check(String.t() | charlist | integer | atom) ::
+          :ok | {:error, {:retry_after, pos_integer}}
   def check(client) when client != nil do
-    key = {period(), to_string(client)}
+    key = {period(), Writer.id!(client)}
 
     case :ets.lookup(__MODULE__, key) do
       [{_key, used, _unwritten}] when used >= @limit ->
@@ -48,20 +61,24 @@ defmodule MyApp.Thing do
     Process.flag(:trap_exit, true)
     :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
     Process.send_after(self(), :write, @interval)
-    {:ok, load(period())}
+    writer = Base.encode16(:crypto.strong_rand_bytes(16))
+    {:ok, %{period: load(period()), writer: writer, unconfirmed: []}}
   end
 
   @impl true
-  def handle_info(:write, loaded) do
-    write()
+  def handle_info(:write, state) do
+    state = write(state)
     Process.send_after(self(), :write, @interval)
-    {:noreply, if(period() == loaded, do: loaded, else: load(period()))}
+
+    if period() == state.period,
+      do: {:noreply, state},
+      else: {:noreply, %{state | period: load(period()), unconfirmed: current(state.unconfirmed)}}
   end
 
-  def handle_info(_other, loaded), do: {:noreply, loaded}
+  def handle_info(_other, state), do: {:noreply, state}
 
   @impl true
-  def terminate(_reason, _loaded), do: write()
+  def terminate(_reason, state), do: write(state)
 
   defp period, do: div(System.os_time(:second), @period)
 
@@ -79,22 +96,46 @@ defmodule MyApp.Thing do
       period
   end
 
+  # Without the entries of the periods that `load/1` has dropped.
+  @spec current([tuple]) :: [tuple]
+  defp current(entries), do: Enum.filter(entries, &:ets.member(__MODULE__, elem(&1, 0)))
+
+  # Unconfirmed entries are sent again unchanged. Newer counts wait for them.
+  defp write(state) do
+    with %{unconfirmed: []} <- flush(state),
+         do: flush(%{state | unconfirmed: numbered(state.writer)})
+  end
+
   # Sorted by key, like the ETS table: two nodes that write in different orders would deadlock.
-  defp write do
-    __MODULE__
-    |> :ets.select([{{:_, :_, :"$1"}, [{:>, :"$1", 0}], [:"$_"]}])
-    |> Writer.write(&insert/1, &written/1)
+  @spec numbered(String.t()) :: [tuple]
+  defp numbered(writer) do
+    unwritten = :ets.select(__MODULE__, [{{:_, :_, :"$1"}, [{:>, :"$1", 0}], [:"$_"]}])
+
+    for {key, used, amount} <- unwritten,
+        do: {key, used, amount, {writer, System.unique_integer([:positive, :monotonic])}}
+  end
+
+  @spec flush(map) :: map
+  defp flush(%{writer: writer, unconfirmed: entries} = state) do
+    if Writer.write(entries, &insert(writer, &1), fn _entry -> :ok end) == :ok do
+      for {key, _used, amount, _stamp} <- entries,
+          do: :ets.update_counter(__MODULE__, key, {3, -amount})
+
+      %{state | unconfirmed: []}
+    else
+      state
+    end
   end
 
   # Both counters change by differences, which keeps the requests that are counted meanwhile.
-  defp insert(entries) do
-    known = Map.new(entries, fn {key, used, _unwritten} -> {key, used} end)
+  defp insert(writer, entries) do
+    known = Map.new(entries, &{elem(&1, 0), elem(&1, 1)})
     {periods, clients} = entries |> Enum.map(&elem(&1, 0)) |> Enum.unzip()
-    %{rows: rows} = Repo.query!(@add, [periods, clients, Enum.map(entries, &elem(&1, 2))])
+    numbers = for {_key, _used, _amount, {_writer, number}} <- entries, do: number
+    columns = [periods, clients, Enum.map(entries, &elem(&1, 2)), numbers]
+    %{rows: rows} = Repo.query!(@add, [writer, List.last(numbers, 0) | columns])
 
     for [period, client, total] <- rows,
         do: :ets.update_counter(__MODULE__, {period, client}, total - known[{period, client}])
   end
-
-  defp written({key, _used, amount}), do: :ets.update_counter(__MODULE__, key, {3, -amount})
 end

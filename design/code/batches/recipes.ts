@@ -16,7 +16,7 @@ import writer from './writer.ex';
 /** Builds a recipe for an in-memory buffer, plus the module that flushes it to Postgres. */
 function bufferRecipe(template: string, migration: string, what: string): Recipe {
   const recipe = { ...postgresRecipe(template, migration, what), children: ['MyApp.Thing'] };
-  return withFiles(recipe, ['lib/my_app/thing/writer.ex', writer, 'Retries failed writes, and isolates a bad row.']);
+  return withFiles(recipe, ['lib/my_app/thing/writer.ex', writer, 'Retries failed writes, and sets a bad row aside.']);
 }
 
 export const recipes: Recipes = {

@@ -19,6 +19,10 @@ defmodule MyApp.Thing do
   FROM jsonb_to_recordset($1) AS batch (id uuid, at timestamptz, data jsonb)
   ON CONFLICT DO NOTHING
   """
+  @missing """
+  SELECT 1 FROM jsonb_to_recordset($1) AS batch (id uuid)
+  WHERE NOT EXISTS (SELECT 1 FROM "thing" AS t WHERE t.id = batch.id) LIMIT 1
+  """
 
   @doc "Starts the buffer. Put it after the repo and before its callers: it writes at shutdown."
   @spec start_link(term) :: GenServer.on_start()
@@ -66,6 +70,10 @@ defmodule MyApp.Thing do
 
   defp insert(entries) do
     rows = for {id, at, data} <- entries, do: %{id: id, at: at, data: data}
-    Repo.query!(@insert, [rows])
+    skipped? = Repo.query!(@insert, [rows]).num_rows < length(rows)
+
+    # `DO NOTHING` also skips a row that violates another unique index.
+    if skipped? and Repo.query!(@missing, [rows]).num_rows > 0,
+      do: raise("the row conflicts with another one")
   end
 end

@@ -10,5 +10,13 @@ defmodule MyApp.Repo.Migrations.CreateThing do
 
     # A small index that is enough for time ranges, because rows arrive in time order.
     create index(:thing, [:at], using: "brin")
+
+    # Keeps the entries that a constraint or a column refuses.
+    create table(:thing_rejected, primary_key: false) do
+      add :id, :binary, primary_key: true
+      add :entry, :binary, null: false
+      add :reason, :text, null: false
+      add :at, :timestamptz, null: false
+    end
   end
 end

@@ -77,14 +77,14 @@ defmodule MyApp.Thing do
   # Unconfirmed entries are sent again unchanged. Newer counts wait for them.
   defp write(table, state) do
     with %{unconfirmed: []} <- flush(table, state),
-         do: flush(table, %{state | unconfirmed: numbered(table)})
+         do: flush(table, %{state | unconfirmed: numbered(table, state.writer)})
   end
 
   # Sorted by id, like the ETS table: two nodes that write in different orders would deadlock.
-  @spec numbered(atom) :: [{String.t(), integer, pos_integer}]
-  defp numbered(table) do
+  @spec numbered(atom, String.t()) :: [{String.t(), integer, {String.t(), pos_integer}}]
+  defp numbered(table, writer) do
     for {id, amount} <- :ets.tab2list(table),
-        do: {id, amount, System.unique_integer([:positive, :monotonic])}
+        do: {id, amount, {writer, System.unique_integer([:positive, :monotonic])}}
   end
 
   @spec flush(atom, map) :: map
@@ -98,12 +98,13 @@ defmodule MyApp.Thing do
   end
 
   defp insert(writer, entries) do
-    {ids, amounts, numbers} = :lists.unzip3(entries)
+    {ids, amounts, stamps} = :lists.unzip3(entries)
+    numbers = Enum.map(stamps, &elem(&1, 1))
     Repo.query!(@add, [writer, List.last(numbers, 0), ids, amounts, numbers])
   end
 
   # Subtract only what was written: counts added meanwhile stay for the next flush.
-  defp remove(table, {id, amount, _number}) do
+  defp remove(table, {id, amount, _stamp}) do
     :ets.update_counter(table, id, -amount)
     :ets.delete_object(table, {id, 0})
   end

@@ -2,14 +2,26 @@ defmodule MyApp.Thing.Writer do
   @moduledoc """
   Writes buffered entries to Postgres in batches. While the database is down or refuses writes, the
   entries stay in the buffer. So do those whose partition is missing, and all while a required
-  column has no default. One that violates a constraint or overflows a column is logged and dropped.
+  column has no default.
+
+  An entry that violates a constraint or overflows a column moves to the table of rejected entries,
+  with the reason. Read it with `:erlang.binary_to_term/1`, and add it again once that is fixed.
   """
 
   require Logger
+  alias MyApp.Repo
+
+  @reject """
+  INSERT INTO "thing_rejected" (id, entry, reason, at) VALUES (sha256($1), $1, $2, now())
+  ON CONFLICT DO NOTHING
+  """
 
   @doc "Returns the id as text. Raises if Postgres could not store or index it."
-  @spec id!(String.t() | integer | atom) :: String.t()
-  def id!(id) when id != nil do
+  @spec id!(String.t() | charlist | integer | atom) :: String.t()
+  # `:inet.ntoa/1` returns a charlist. Other lists raise, because two can give the same text.
+  def id!([_ | _] = id), do: id!(for(char <- id, into: "", do: <<char::utf8>>))
+
+  def id!(id) when id != nil and not is_list(id) do
     id = to_string(id)
 
     if byte_size(id) > 2_000 or not String.valid?(id) or String.contains?(id, <<0>>),
@@ -32,8 +44,8 @@ defmodule MyApp.Thing.Writer do
   end
 
   @doc """
-  Calls `insert` with each batch, and `remove` with each entry that was stored or dropped. It keeps
-  their order, stops at the first batch that must wait, and never raises.
+  Calls `insert` with each batch, and `remove` with each entry that was stored or rejected. It keeps
+  their order, stops at the first batch that must wait, and never raises. Entries must be unique.
   """
   @spec write([entry], ([entry] -> term), (entry -> term)) :: :ok | :postponed when entry: tuple
   def write(entries, insert, remove) do
@@ -59,7 +71,9 @@ defmodule MyApp.Thing.Writer do
 
       case Enum.split(batch, div(length(batch), 2)) do
         {[], [entry]} ->
-          Logger.error("Dropped #{inspect(elem(entry, 0))}: #{Exception.message(error)}")
+          reason = inspect(Exception.message(error))
+          Repo.query!(@reject, [:erlang.term_to_binary(entry), reason])
+          Logger.error("Rejected #{inspect(elem(entry, 0))}: #{reason}")
           remove.(entry)
 
         {first, second} ->

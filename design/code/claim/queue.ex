@@ -10,7 +10,7 @@ defmodule MyApp.Thing do
   alias MyApp.Repo
 
   @typedoc "Stored as text, so an integer or an atom is the same id as its string."
-  @type id :: String.t() | integer | atom
+  @type id :: String.t() | charlist | integer | atom
 
   @lock """
   SELECT current_setting('transaction_isolation'), current_setting('default_transaction_isolation')
@@ -71,5 +71,7 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  # `:inet.ntoa/1` returns a charlist. Other lists raise, because two can give the same text.
+  defp text([_ | _] = id), do: for(char <- id, into: "", do: <<char::utf8>>)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

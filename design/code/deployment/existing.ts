@@ -1,7 +1,7 @@
 /** What a project has decided already about its cluster: discovery, node names, members and disks. */
-import { dependenciesInFileOf } from '../../../core/analysis/values/data-flow';
+import { definitionOf, dependenciesInFileOf } from '../../../core/analysis/values/data-flow';
 import { type FileFacts, onceFor, parentOf } from '../../../core/elixir/facts';
-import { descendants, type Expr, isAtom, isEmptyList, labelOf } from '../../../core/elixir/ir';
+import { descendants, type Expr, isAtom, isEmptyList, labelOf, stringValue } from '../../../core/elixir/ir';
 import { packageOf } from '../../../core/libraries/functions';
 import type { Discovery, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import { runsInProduction } from '../../../core/project/environment';
@@ -11,6 +11,7 @@ import { isSampleList } from '../cluster-size';
 import { configPathsOf, type Setting, settingsIn } from '../config-file';
 import { ignorePathsOf } from '../image-files';
 import { mentionsAtom } from '../mix-file';
+import type { Recipe } from '../recipe';
 import { withoutGuards } from '../release-guard';
 import { hasChild } from '../supervision';
 import { exprsOf, factsIn, readsSetting, valuesOf } from '../syntax';
@@ -108,6 +109,24 @@ export const productionCodeOf = (project: ProjectFacts): string =>
     .map((file) => productionCodeIn(file))
     .join('\n');
 
+/** Helpers such as `get_bool_from_env(dir, "NAME")` count like `System.get_env`. `isRequired` is for `fetch_env!` and the like. */
+const variableReadsIn = onceFor((file: FileFacts) =>
+  productionExprsIn(file).flatMap((e) => {
+    if (e.kind !== 'call' || !/^(?!put_|delete_).*(?:env|get|fetch)/.test(e.name)) return [];
+    const names = e.args.flatMap((argument) => stringValue(definitionOf(file, argument)) ?? []);
+    return names.slice(0, 1).map((name) => ({ name, isRequired: e.name.endsWith('!') }));
+  }),
+);
+
+/** The environment variables that the project's settings read in production. */
+export const variablesOf = (project: ProjectFacts, { onlyRequired = false } = {}): readonly string[] =>
+  productionFilesOf(project)
+    .flatMap((file) => variableReadsIn(file))
+    .flatMap(({ name, isRequired }) => (isRequired || !onlyRequired ? name : []));
+
+/** The environment variables that a template or generated settings read. These need no parser. */
+export const variablesInTemplate = (code: string): readonly string[] => code.match(/(?<=System\.\w+_env!?\(")\w+/g) ?? [];
+
 export const startsInProduction = (project: ProjectFacts, module: string): boolean => hasChild(productionExprsOf(project), module);
 
 const namesTopologies = (e: Expr): boolean => e.kind === 'call' && isAtom(e.args[0], 'libcluster') && isAtom(e.args[1], 'topologies');
@@ -196,9 +215,10 @@ export const productionNodesOf = (project: ProjectFacts): readonly string[] | un
   listedNodesOf(project, (nodes) => isSampleList(nodes) || isLocal(nodes));
 
 /** The environment variables that hold the directories of `:ra`, Khepri and Mnesia. */
-export function diskVariablesIn(code: string): readonly string[] {
-  return [...new Set(code.match(/(?<=_env!?\(")(?:RA|KHEPRI|MNESIA)_\w*DIR(?=")/g))].sort();
-}
+export const disksAmong = (variables: readonly string[]): readonly string[] =>
+  [...new Set(variables)].filter((name) => /^(?:RA|KHEPRI|MNESIA)_\w*DIR$/.test(name)).sort();
+
+export const disksOf = ({ pieces }: Recipe): readonly string[] => disksAmong(pieces.flatMap(([, text]) => variablesInTemplate(text)));
 
 export function hasNamedStore({ dependencies, files }: ProjectFacts): boolean {
   const mix = files.get('mix.exs');

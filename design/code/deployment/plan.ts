@@ -3,14 +3,15 @@
 import type { Discovery } from '../../../core/libraries/release-setup';
 import type { Answers, Platform } from '../../decide/questions';
 import { sampleSizeIn } from '../cluster-size';
-import { withLineBreaks } from '../line-breaks';
 import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
+import { withLineBreaks } from '../syntax';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import {
   discoveryOf,
-  diskVariablesIn,
+  disksAmong,
+  disksOf,
   hasDevelopmentTopology,
   hasNamedStore,
   isLocal,
@@ -22,6 +23,7 @@ import {
   productionNodesOf,
   setsTopologies,
   unread,
+  variablesOf,
 } from './existing';
 import { fly } from './fly';
 import { hosts } from './hosts';
@@ -31,6 +33,7 @@ import {
   addressStrategy,
   developmentSettings,
   listStrategy,
+  nodesFromEnvironment,
   productionSettings,
   releasedFormsOf,
   requiredCountIn,
@@ -66,8 +69,8 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const platform = answers.platform ?? facts.platform;
   const code = productionCodeOf(project);
   const templates = recipe.pieces.map(([, template]) => template).join('\n');
-  const addsStore = diskVariablesIn(templates).length > 0;
-  const disks = diskVariablesIn(code + templates);
+  const addsStore = disksOf(recipe).length > 0;
+  const disks = disksAmong([...variablesOf(project), ...disksOf(recipe)]);
   const isStable = disks.length > 0 || hasNamedStore(project);
   const deployed = nodesOn(platform, project);
   const { name, discovery, container, variables } = deployed[0] ?? {};
@@ -116,8 +119,8 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const unsuitable = isStable && isByAddress && !hasFixedAddresses ? own : undefined;
   const readsNodes =
     sampleSizeIn(`${code}\n${templates}`) > 0 ||
-    /env!\("CLUSTER_NODES"|nodes: Enum\.map\(names/.test(code) ||
-    (own?.dials === 'list' && code.includes('CLUSTER_NODES'));
+    code.includes(`nodes: ${nodesFromEnvironment.expression}`) ||
+    variablesOf(project, { onlyRequired: own?.dials !== 'list' }).includes('CLUSTER_NODES');
   const cluster = { ...base, readsNodes, kept: unsuitable ? undefined : own };
   const target = platform && { platform, layout: layouts[platform](cluster) };
   const production = productionSettingsFor(cluster, target?.layout, written);

@@ -1,7 +1,7 @@
 /** The libcluster settings that the wizard writes: one strategy for production, and `CLUSTER_NODES` in development. */
 import dnsPoll from '../libcluster/dns_poll.exs';
-import { withLineBreaks } from '../line-breaks';
 import { fillPlaceholders } from '../names';
+import { withLineBreaks } from '../syntax';
 
 /** Elixir for a list of nodes: the statements that prepare it, and its expression. */
 export interface NodeList {
@@ -77,14 +77,10 @@ function topology(app: string, { module, setup = [], options }: Strategy): strin
     ]`;
 }
 
-/** Discovery by the DNS name in `CLUSTER_DNS`, for an unknown platform. */
-function portableSettings(app: string): string {
-  return fillPlaceholders(dnsPoll, app, '', '').replace('import Config', '').trim();
-}
-
 /** A block for config/runtime.exs. A strategy that needs a platform's variable applies only where that is set. */
 export function productionSettings(app: string, strategy: Strategy | undefined): string {
-  if (!strategy) return portableSettings(app);
+  // For an unknown platform, discovery is by the DNS name in `CLUSTER_DNS`.
+  if (!strategy) return fillPlaceholders(dnsPoll, app, '', '').replace('import Config', '').trim();
   const variable = /fetch_env!\(("\w+")\)/.exec(strategy.options)?.[1];
   const guard = variable ? ` and System.get_env(${variable})` : '';
   return `# ${strategy.comment}\nif config_env() not in [:dev, :test]${guard} do\n${topology(app, strategy)}\nend`;

@@ -1,26 +1,25 @@
 /** Writes a plan into the draft of a project. It changes no start script or manifest of the user's. */
+
 import { parentOf } from '../../../core/elixir/facts';
 import { isAlias, tupleItems } from '../../../core/elixir/ir';
-import { insertSettings } from '../../../core/project/additions/settings';
+import { childListOf } from '../../../core/project/additions/child-list';
 import { backtickedName } from '../../../core/text/markdown';
-import { applyEdits } from '../../../core/text/positions';
 import { joinWithAnd } from '../../../core/text/words';
 import type { Platform } from '../../decide/questions';
 import { withNamedMembers } from '../cluster-size';
-import { addKeeper, discoveryChildFor, needsKeeper } from '../libcluster/discovery';
-import { withLineBreaks } from '../line-breaks';
+import { addSettings } from '../config-file';
+import { addKeeper, crashingStrategy, discoveryChildFor } from '../libcluster/discovery';
 import type { Addition, InstallTarget } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import { addProbeModule, probePathOf } from '../startup-probe/probe';
+import { withLineBreaks } from '../syntax';
 import type { CodeFile } from '../types';
-import { hasDevelopmentTopology, lacksLibcluster, productionCodeOf, readsTopologies, setsTopologies } from './existing';
+import { hasDevelopmentTopology, lacksLibcluster, readsTopologies, setsTopologies, startsInProduction, variablesOf } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { scriptLines } from './script';
 import { isUnedited, stamped } from './stamp';
 import { developmentSettings, literalNodes, nodesFromEnvironment, requiredNodes } from './topology';
-
-const purpose = 'Configures node discovery.';
 
 /** Replaces the sample members in a configuration with those of the plan. */
 export function withPlannedMembers(text: string, { cluster: { listed, isStable, members, nodes }, target }: Plan): string {
@@ -81,19 +80,15 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     ...nothing,
     ...(mayAdd && !isElsewhere && { needs: ['libcluster'], children: [discoveryChildFor(project)] }),
   };
-  const append = (block: string) => {
-    const before = draft.read(path)?.trimEnd() || 'import Config';
-    return applyEdits(before, [insertSettings(before, before.length, block)]);
-  };
   if (addsDevelopment) {
     const development = `${withLineBreaks(developmentSettings(cluster.app))}\n`;
     if (!hasDevelopmentTopology(project))
-      draft.edit(path, append(development), 'Connects the nodes in development. Production keeps `DNSCluster`.');
+      addSettings(draft, path, development, 'Connects the nodes in development. Production keeps `DNSCluster`.');
     return { ...library, configuration: [{ path, text: development }] };
   }
   if (kept) {
     if (kept.library !== 'libcluster' || (!isRequested && project.dependencies.includes('libcluster'))) return nothing;
-    return mayAdd && !isElsewhere && needsKeeper(productionCodeOf(project)) ? { ...library, ...addKeeper(install) } : library;
+    return mayAdd && !isElsewhere && startsInProduction(project, crashingStrategy) ? { ...library, ...addKeeper(install) } : library;
   }
   if (unsuitable) {
     const isTopology = unsuitable.library === 'libcluster';
@@ -120,17 +115,23 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   if (!mayAdd && !earlier) return nothing;
   if (!earlier && setsTopologies(project))
     draft.note('deploy', 'Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
-  draft.edit(
-    path,
-    earlier ? (draft.read(path) ?? '').replace(earlier, () => settings) : append(text),
-    earlier ? 'Replaces the topology that was generated before.' : purpose,
-  );
+  if (earlier)
+    draft.edit(
+      path,
+      (draft.read(path) ?? '').replace(earlier, () => settings),
+      'Replaces the topology that was generated before.',
+    );
+  else addSettings(draft, path, text, 'Configures node discovery.');
   return { ...library, configuration: [{ path, text }] };
 }
 
 /** Removes the child where it is an item of its own that others follow, as Phoenix generates it. */
 function removeDnsCluster({ draft, project }: InstallTarget): boolean {
-  for (const file of (project.supervisors ?? []).flatMap((path) => draft.factsOf(path) ?? [])) {
+  const files = (project.supervisors ?? []).flatMap((path) => draft.factsOf(path) ?? []);
+  const children = childListOf(files);
+  // Unless its replacement has a certain place, the project would be left without discovery.
+  if (!children || children.doubt) return false;
+  for (const file of files) {
     const child = file.exprs.find((e) => isAlias(tupleItems(e)[0], 'DNSCluster'));
     const list = child && parentOf(file, child);
     if (!child || list?.kind !== 'list' || list.items.at(-1) === child || !file.text.startsWith(',\n', child.range.end)) continue;
@@ -149,10 +150,13 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   const { scriptIgnoredBy, startedBy = 'release', container } = deployed[0] ?? {};
   const put = ({ path, text, what }: CodeFile): void => {
     const before = draft.read(path);
-    if (before === undefined ? !facts.paths.includes(path) : isUnedited(before)) draft.edit(path, stamped(text, platform), what);
+    if (before === undefined ? facts.paths.includes(path) : !isUnedited(before)) return;
+    const content = stamped(text, platform);
+    if (!facts.ignoredPaths?.includes(path)) draft.edit(path, content, what);
+    else if (content !== before) draft.manual.push({ path, text: content, what: `${what} Git ignores this file, so write it yourself.` });
   };
   const earlier = draft.read(facts.script);
-  const lacksIpv6 = platform === 'fly' && productionCodeOf(project).includes('"ECTO_IPV6"') && !isSet(cluster, 'ECTO_IPV6');
+  const lacksIpv6 = platform === 'fly' && variablesOf(project).includes('ECTO_IPV6') && !isSet(cluster, 'ECTO_IPV6');
   // An app that is launched reaches its database already, perhaps over IPv4.
   const setsIpv6 = lacksIpv6 && (!container || /^ *export ECTO_IPV6/m.test(earlier ?? ''));
   const script = startedBy === 'release' && !scriptIgnoredBy ? scriptLines(cluster, layout, platform, setsIpv6, earlier) : '';

@@ -14,9 +14,10 @@ export const drillNodesExpression = 'Enum.map(String.split(nodes, ","), &String.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
   // The lab blocks this machine's services, except the databases that it creates.
-  const flags = recipe.needs?.includes('redix') ? ' --allow-host localhost:6379' : '';
-  const drill: RecipeFile = [drillPath, template, `\`netsplit drill${flags}\` runs this test of partitions and node failures.`];
-  return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
+  const drillFlags = recipe.needs?.includes('redix') ? ['--allow-host', 'localhost:6379'] : [];
+  const command = ['netsplit drill', ...drillFlags].join(' ');
+  const drill: RecipeFile = [drillPath, template, `\`${command}\` runs this test of partitions and node failures.`];
+  return { ...recipe, drillFlags, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
 }
 
 function drillConfigFile(settings: string): RecipeFile {

@@ -8,8 +8,8 @@ defmodule MyApp.Thing do
   if the lease is gone, or after ten seconds without a renewal. A paused VM does not notice the
   expiry in time, so the protected resource should reject stale writes, for example by version.
 
-  Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
-  after the key is released. An OS command can outlive the lock: see `Watchdog`.
+  Calls may nest. `run/2` raises in an Ecto transaction, which would commit after the key is
+  released. An OS command can outlive the lock: see `Watchdog`.
 
   A key is a string, integer or atom. Each wait that times out keeps a watcher in etcd until the
   holder is done: retry sparingly.
@@ -38,6 +38,8 @@ defmodule MyApp.Thing do
   end
 
   defp locked(name, work) do
+    if in_transaction?(), do: raise(ArgumentError, "start the transaction inside the work")
+
     with {:ok, %{ID: lease}} <- ask(fn -> :eetcd_lease.grant(@connection, @seconds) end) do
       try do
         request = :eetcd_lock.with_timeout(:eetcd_lock.new(@connection), 10_000)
@@ -75,4 +77,9 @@ defmodule MyApp.Thing do
   catch
     :error, {:erpc, reason} -> {:error, reason}
   end
+
+  # Ecto keeps the connection of an open transaction in the process dictionary.
+  @spec in_transaction?() :: boolean
+  defp in_transaction?,
+    do: Enum.any?(Process.get(), &match?({_key, %{conn_mode: :transaction}}, &1))
 end

@@ -38,5 +38,5 @@ defmodule MyApp.Thing do
     :error, {:erpc, reason} -> {:error, reason}
   end
 
-  defp name(key) when key != nil, do: "thing/#{key}"
+  defp name(key) when key != nil and not is_list(key), do: "thing/#{key}"
 end

@@ -16,8 +16,13 @@ defmodule MyApp.Thing do
   @doc "Writes a value, from any node. Retry with the same id after `{:error, :unknown}`."
   def put(request_id, key, value), do: Raft.command(request_id, {:put, key, value})
 
-  @doc "This node's copy of the value, or nil. `age/0` says how stale it can be."
+  @doc """
+  This node's copy of the value, or nil. `age/0` says how stale it can be. After a start, it waits
+  five seconds for the first copy, and then raises: until then, every key would look absent.
+  """
   def get(key) do
+    await_copy(100)
+
     case :ets.lookup(__MODULE__, {:key, key}) do
       [{_key, value}] -> value
       [] -> nil
@@ -32,6 +37,15 @@ defmodule MyApp.Thing do
     case :ets.lookup(__MODULE__, :seen) do
       [{:seen, at}] -> System.monotonic_time(:millisecond) - at
       [] -> :infinity
+    end
+  end
+
+  @spec await_copy(non_neg_integer) :: :ok
+  defp await_copy(tries) do
+    cond do
+      :ets.member(__MODULE__, :seen) -> :ok
+      tries == 0 -> raise "#{inspect(__MODULE__)} has no copy yet: is its Raft group running?"
+      true -> Process.sleep(50) && await_copy(tries - 1)
     end
   end
 

@@ -10,8 +10,8 @@ defmodule MyApp.Thing do
   While a connected node is silent, `run/2` blocks until that node is declared down: about a minute
   with the default `net_ticktime`.
 
-  Calls may nest. Start any transaction inside the work: one around `run/2` would commit
-  after the key is released. An OS command keeps running, without the lock, if its caller dies.
+  Calls may nest. `run/2` raises in an Ecto transaction, which would commit after the key is
+  released. An OS command keeps running, without the lock, if its caller dies.
   """
 
   alias MyApp.Thing.Nesting
@@ -24,10 +24,16 @@ defmodule MyApp.Thing do
   end
 
   defp locked(resource, work) do
+    if in_transaction?(), do: raise(ArgumentError, "start the transaction inside the work")
     # The second element is the requester: with a constant, every caller would get the lock.
     lock = {{__MODULE__, resource}, self()}
 
     with :aborted <- :global.trans(lock, fn -> {:ok, work.()} end, [node() | Node.list()], 3),
          do: {:error, :busy}
   end
+
+  # Ecto keeps the connection of an open transaction in the process dictionary.
+  @spec in_transaction?() :: boolean
+  defp in_transaction?,
+    do: Enum.any?(Process.get(), &match?({_key, %{conn_mode: :transaction}}, &1))
 end

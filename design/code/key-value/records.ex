@@ -11,7 +11,9 @@ defmodule MyApp.Thing do
   @doc "Returns `{data, version}` or nil. Atoms and map keys come back as strings."
   def fetch(id) do
     # Without `consistent_read` the result may be a second stale.
-    case ExAws.request!(Dynamo.get_item("thing", %{id: to_string(id)}, consistent_read: true)) do
+    request = Dynamo.get_item("thing", %{id: text(id)}, consistent_read: true)
+
+    case ExAws.request!(request) do
       %{"Item" => item} -> {decode(item["data"]), decode(item["version"])}
       _none -> nil
     end
@@ -33,7 +35,7 @@ defmodule MyApp.Thing do
 
   # After a timeout, read before you retry: the write may have succeeded.
   defp put(id, version, data, condition) do
-    item = %{id: to_string(id), version: version, data: data}
+    item = %{id: text(id), version: version, data: data}
     request = Dynamo.put_item("thing", item, condition)
 
     # If ExAws repeated a write whose reply was lost, that write would be reported as `:changed`.
@@ -48,4 +50,6 @@ defmodule MyApp.Thing do
   defp decode(%{"M" => map}), do: Map.new(map, fn {key, value} -> {key, decode(value)} end)
   defp decode(%{"L" => list}), do: Enum.map(list, &decode/1)
   defp decode(value), do: Dynamo.Decoder.decode(value)
+
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

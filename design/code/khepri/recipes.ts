@@ -1,17 +1,17 @@
 /** The recipes of the option `khepri`. */
 
 import { withDrill } from '../drill/recipes';
-import { type Recipe, type Recipes, supervisedRecipe, withFiles } from '../recipe';
+import { type Recipe, type Recipes, supervisedRecipe, withSettings } from '../recipe';
 import config from './config.exs';
 import drill from './settings.drill.exs';
 import settings from './settings.ex';
 
 const recipe: Recipe = {
-  ...withFiles(supervisedRecipe(settings, 'Values that a majority writes and each member reads from memory.', 'khepri'), [
-    'config/runtime.exs',
+  ...withSettings(
+    supervisedRecipe(settings, 'Values that a majority writes and each member reads from memory.', 'khepri'),
     config,
     'The disk of the store.',
-  ]),
+  ),
   notes: [
     {
       kind: 'running',

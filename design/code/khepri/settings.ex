@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
   disk stays out until you call `join/1` on it again, with the name of a member that has the data.
 
   A write that returns an error may still have been applied. Keys are stored as text, so `:a` and
-  `"a"` are one key, as are `1` and `"1"`. A list, tuple or map raises.
+  `"a"` are one key, as are `1` and `"1"`. A list, tuple, map or nil raises.
   """
 
   # By default Khepri waits forever for a majority.
@@ -142,7 +142,7 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp name(key) when not is_list(key), do: to_string(key)
+  defp name(key) when key != nil and not is_list(key), do: to_string(key)
   defp open, do: :khepri.start(directory(), :khepri, @timeout)
   defp directory, do: String.to_charlist(Application.fetch_env!(:my_app, :khepri_dir))
   defp alone?, do: Application.get_env(:my_app, :khepri_alone, false)

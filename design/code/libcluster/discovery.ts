@@ -21,8 +21,10 @@ export const keeperModule = 'MyApp.ClusterKeeper';
 export const keeperChild = `{${keeperModule}, child: ${discoveryChild}}`;
 export const keeperPiece: RecipeFile = ['lib/my_app/cluster_keeper.ex', keeper, 'Restarts discovery when it fails.'];
 
-/** Whether the code has a topology whose strategy was seen to stop the application in an outage. */
-export const needsKeeper = (code: string): boolean => /\bstrategy:\s+(?:Elixir\.)?LibclusterPostgres\.Strategy\b/.test(code);
+/** This strategy was seen to stop the application in an outage. */
+export const crashingStrategy = 'LibclusterPostgres.Strategy';
+
+export const needsKeeper = (template: string): boolean => template.includes(`strategy: ${crashingStrategy}`);
 
 /** Puts the project's plain `Cluster.Supervisor` under the keeper, with its arguments unchanged. Returns what is still to be added. */
 export function addKeeper({ project, draft, starts, write }: InstallTarget): Pick<Addition, 'pieces' | 'children'> {

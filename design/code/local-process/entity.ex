@@ -159,5 +159,5 @@ defmodule MyApp.Thing do
     List.first(Repo.query!(sql, [id, version, "#{node()}" | values]).rows || [])
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

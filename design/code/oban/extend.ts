@@ -1,8 +1,7 @@
 /** Gives an existing Oban what a job needs: its queue, Lifeline and its cron entry. Pruner is left out: it would delete finished jobs. */
 import { descendants, type Expr, isAlias, isAtom, keywordValue, labelOf, pairsOf, stringValue, tupleItems } from '../../../core/elixir/ir';
 import { hasServiceKeys } from '../../../core/libraries/oban';
-import { insertItems, isWrittenList } from '../../../core/project/additions/items';
-import { applyEdits, indentationAt } from '../../../core/text/positions';
+import { insertAfter, insertItems, isWrittenList } from '../../../core/project/additions/items';
 import { joinWithAnd } from '../../../core/text/words';
 import type { Setting } from '../config-file';
 import { mixDependencyIn } from '../mix-file';
@@ -49,8 +48,7 @@ const isAllRead = (inline: readonly Expr[], settings: readonly Setting[], target
   !callsUnreadCode(inline) && !target.project.mayImportOban && settings.every(isLiteral);
 
 export function takesServiceKeys({ project, draft }: InstallTarget): boolean {
-  const listed = mixDependencyIn(draft.read('mix.exs'), 'oban');
-  return hasServiceKeys({ locked: project.locked?.oban, requirement: listed?.requirement?.text });
+  return hasServiceKeys({ locked: project.locked?.oban, requirement: mixDependencyIn(draft, 'oban')?.requirement });
 }
 
 /** Rewrites `{Oban.Plugins.Cron, …}`, on a line of its own, as `cron: […]`. */
@@ -169,15 +167,7 @@ function baseSettingsOf(config: ObanInstance['config'], option: string, target: 
   return base.filter((setting) => !isFalseIn(optionsIn(setting), option)).reverse();
 }
 
-function addOption({ path, value }: Setting, option: string, { draft }: InstallTarget): void {
-  const options = pairsOf(value).map(({ range }) => range);
-  const last = options.at(-1);
-  if (!last) return;
-  const text = draft.read(path) ?? '';
-  const startsLine = text.slice(0, last.start).endsWith(`\n${indentationAt(text, last.start)}`);
-  const indentation = `\n${indentationAt(text, last.start)}${startsLine ? '' : '  '}`;
-  const broken = startsLine
-    ? []
-    : options.map(({ start }) => ({ range: { start: text.slice(0, start).trimEnd().length, end: start }, newText: indentation }));
-  draft.edit(path, applyEdits(text, [...broken, { range: { start: last.end, end: last.end }, newText: `,${indentation}${option}` }]), what);
+function addOption({ path, file, value }: Setting, option: string, { draft }: InstallTarget): void {
+  const last = pairsOf(value).at(-1);
+  draft.apply(path, last && insertAfter(file.text, last, option), what);
 }

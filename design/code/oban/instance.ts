@@ -1,11 +1,11 @@
 /** The instances of Oban that a project has: what they are called, and where their options are. */
+import type { SourceFile } from '../../../core/analysis/sources/source-file';
 import { dependenciesInFileOf } from '../../../core/analysis/values/data-flow';
 import type { FileFacts } from '../../../core/elixir/facts';
-import { calledModuleOf, children, descendants, type Expr, isAlias, isAtom, keywordValue, labelOf, pairsOf } from '../../../core/elixir/ir';
-import { configPathsOf, importsOf, type Setting } from '../config-file';
-import { underscored } from '../names';
+import { children, containsLabel, descendants, type Expr, isAlias, isAtom, keywordValue, labelOf, pairsOf } from '../../../core/elixir/ir';
+import { configPathsOf, type Setting } from '../config-file';
 import type { InstallTarget } from '../recipe';
-import { factsIn, nameCodeOf, readsSetting, valuesOf } from '../syntax';
+import { factsIn, importsOf, nameCodeOf, readsSetting, valuesOf } from '../syntax';
 import type { MixProjectReader, ProjectFacts } from '../types';
 
 export interface ObanInstance {
@@ -21,28 +21,11 @@ export interface ObanInstance {
   readonly inline: readonly Expr[];
 }
 
-/**
- * Reads the files that have `use Oban` or start Oban. Searches the modules mentioned in `setup`, and the files directly in `lib/<app>` with
- * `oban` or `job` in their names.
- */
-export async function obanFiles(
-  app: string,
-  setup: readonly FileFacts[],
-  { read, list }: Omit<MixProjectReader, 'now'>,
-): Promise<Map<string, string>> {
-  const modules = setup
-    .flatMap(({ exprs }) => exprs)
-    .flatMap((e) => (e.kind === 'alias' ? e.name : (e.kind === 'call' && calledModuleOf(e)) || []))
-    .filter((name) => name.includes('.'));
-  const named = (await list(`lib/${app}`)).filter((name) => /(?:oban|job).*\.ex$/.test(name)).map((name) => `lib/${app}/${name}`);
-  const found = new Map<string, string>();
-  for (const path of new Set([...modules.map((module) => `lib/${underscored(module)}.ex`), ...named])) {
-    const text = await read(path);
-    const file = text?.includes('Oban') && factsIn(text, path);
-    if (file && facadesIn(file).length + startOptionsIn(file).length > 0) found.set(path, file.text);
-  }
-  return found;
-}
+const hasInstance = (file: FileFacts): boolean => facadesIn(file).length + startOptionsIn(file).length > 0;
+
+/** Whether a file has `use Oban`, or starts Oban on the nodes. */
+export const setsUpOban = ({ role, has, derived }: SourceFile): boolean =>
+  role === 'production' && has(/\bOban(?:,|\.start_link|\.child_spec)/) && derived(hasInstance);
 
 /** Whether the configuration of production imports a further file that is unknown, or may have options of Oban. */
 export async function mayImportOban(project: ProjectFacts, read: MixProjectReader['read']): Promise<boolean> {
@@ -50,7 +33,11 @@ export async function mayImportOban(project: ProjectFacts, read: MixProjectReade
     for (const name of importsOf(factsIn(project.files.get(path) ?? '', path))) {
       if (/^(?:#\{\}|dev|test|prod)\.exs$/.test(name)) continue;
       const text = /^[\w.-]+$/.test(name) ? await read(`${path.slice(0, path.lastIndexOf('/') + 1)}${name}`) : undefined;
-      if (text === undefined || /Oban|\b(?:queues|plugins|cron|crontab|lifeline|import_config|eval_file)\b/.test(text)) return true;
+      if (
+        text === undefined ||
+        containsLabel(factsIn(text).script, /Oban|^(?:queues|plugins|cron|crontab|lifeline|import_config|eval_file)$/)
+      )
+        return true;
     }
   return false;
 }

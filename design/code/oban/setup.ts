@@ -2,7 +2,7 @@
 
 import { drillPath } from '../drill/recipes';
 import { findLibraryUsage } from '../in-use';
-import type { InstallTarget, Recipe, RecipeFile } from '../recipe';
+import { type InstallTarget, type Recipe, type RecipeFile, withEachTemplate } from '../recipe';
 import { onOneLine } from '../text';
 import { asServiceKeys, extendInstance, missingNeeds, requirementsText, takesServiceKeys, timeZoneText } from './extend';
 import { instancesOf, type ObanInstance, settingsOf } from './instance';
@@ -14,7 +14,7 @@ const engines: Readonly<Record<string, string>> = { MySQL: 'Oban.Engines.Dolphin
 
 export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = true): Recipe {
   const { project, draft, starts, write } = target;
-  const recipe = withDatabaseEngine(takesServiceKeys(target) ? withServiceKeys(general) : general, target);
+  const recipe = withDatabaseEngine(takesServiceKeys(target) ? withEachTemplate(general, withServiceKeys) : general, target);
   const template = recipe.pieces.find(([path]) => path === 'config/config.exs')?.[1] ?? '';
   const block = write(template.slice(template.indexOf('config :'))).trim();
   const instances = instancesOf(target);
@@ -65,21 +65,16 @@ export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = t
 }
 
 /** Moves the entries of `plugins:` to keys of their own. */
-function withServiceKeys(recipe: Recipe): Recipe {
-  const unwrapped = (text: string) =>
-    text.replace(/^ {2}plugins: \[\n([\s\S]*)\n {2}\]/m, (_, entries: string) => asServiceKeys(entries).replace(/^ {2}/gm, ''));
-  return { ...recipe, pieces: recipe.pieces.map(([path, text, what]): RecipeFile => [path, unwrapped(text), what]) };
-}
+const withServiceKeys = (template: string): string =>
+  template.replace(/^ {2}plugins: \[\n([\s\S]*)\n {2}\]/m, (_, entries: string) => asServiceKeys(entries).replace(/^ {2}/gm, ''));
 
 function withDatabaseEngine(recipe: Recipe, { project, draft }: InstallTarget): Recipe {
   const engine = engines[project.database ?? ''];
   if (!engine) return recipe;
-  const pieces = recipe.pieces.map(
-    ([path, text, what]): RecipeFile => [path, text.replace('  repo:', `  engine: ${engine},\n  repo:`), what],
-  );
-  if (engine !== engines.MySQL) return { ...recipe, pieces };
+  const adapted = withEachTemplate(recipe, (text) => text.replace('  repo:', `  engine: ${engine},\n  repo:`));
+  if (engine !== engines.MySQL) return adapted;
   draft.note('code', 'On MySQL, Oban needs version 2.19 or later, and MySQL 8.4.');
-  return { ...recipe, pieces, requirements: { oban: '~> 2.19', ...recipe.requirements } };
+  return { ...adapted, requirements: { oban: '~> 2.19', ...recipe.requirements } };
 }
 
 const unknownNameNote =

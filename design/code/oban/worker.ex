@@ -34,7 +34,7 @@ defmodule MyApp.Thing do
 
   @impl true
   def perform(%Oban.Job{args: %{"id" => id}}) do
-    # Replace this with the work.
-    {:ok, id}
+    # Do the work here, and return `:ok`. Until then, Oban retries the job.
+    {:error, {:not_written, id}}
   end
 end

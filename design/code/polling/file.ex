@@ -12,7 +12,13 @@ defmodule MyApp.Thing do
 
   @interval 60_000
 
-  def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+  # Waits up to five seconds for the first fetch, or each deploy would begin with old values.
+  def start_link(_options) do
+    with {:ok, pid} <- GenServer.start_link(__MODULE__, nil, name: __MODULE__) do
+      :gen_server.receive_response(:gen_server.send_request(pid, :fetched), 5_000)
+      {:ok, pid}
+    end
+  end
 
   def get(key, default \\ nil),
     do: Map.get(:persistent_term.get(__MODULE__, %{}), to_string(key), default)
@@ -33,6 +39,9 @@ defmodule MyApp.Thing do
     Process.send_after(self(), :fetch, @interval + :rand.uniform(5_000))
     {:noreply, fetch(Application.get_env(:my_app, :thing_url), etag)}
   end
+
+  @impl true
+  def handle_call(:fetched, _from, etag), do: {:reply, :ok, etag}
 
   @impl true
   def handle_info(:fetch, etag), do: {:noreply, etag, {:continue, :fetch}}

@@ -2,13 +2,15 @@ defmodule MyApp.Thing do
   @moduledoc """
   Small files in a Postgres table of their own. Other rows hold only a file's key.
 
-  A file never changes, so its key is also its `etag`. Its type is whatever the uploader claimed:
-  serve it with `content-disposition: attachment`, unless you have checked the content.
+  A file never changes, so its key is also its `etag`. Its type is what the uploader claimed, so
+  only those in `@passive` are returned: as HTML or SVG, a file could run scripts on your site.
   """
 
   alias MyApp.Repo
 
   @largest 1_000_000
+  @passive ~w(image/png image/jpeg image/gif image/webp image/avif application/pdf text/plain
+              text/csv application/json application/zip audio/mpeg video/mp4 video/webm)
   @put ~s|INSERT INTO "thing" (key, content_type, bytes) VALUES ($1, $2, $3)|
   @fetch ~s|SELECT content_type, bytes FROM "thing" WHERE key = $1|
   @delete ~s|DELETE FROM "thing" WHERE key = $1|
@@ -23,11 +25,11 @@ defmodule MyApp.Thing do
     {:ok, key}
   end
 
-  @doc "The file of a key, or nil."
+  @doc "The file of a key, or nil. Any other type becomes `application/octet-stream`."
   @spec fetch(String.t()) :: %{content_type: String.t(), bytes: binary, etag: String.t()} | nil
   def fetch(key) when is_binary(key) do
     case Repo.query!(@fetch, [key]).rows do
-      [[type, bytes]] -> %{content_type: type, bytes: bytes, etag: ~s("#{key}")}
+      [[type, bytes]] -> %{content_type: passive(type), bytes: bytes, etag: ~s("#{key}")}
       [] -> nil
     end
   end
@@ -37,5 +39,11 @@ defmodule MyApp.Thing do
   def delete(key) when is_binary(key) do
     Repo.query!(@delete, [key])
     :ok
+  end
+
+  @spec passive(String.t()) :: String.t()
+  defp passive(type) do
+    bare = type |> String.downcase() |> String.replace(~r/; ?charset=[\w-]+\z/, "")
+    if bare in @passive, do: type, else: "application/octet-stream"
   end
 end

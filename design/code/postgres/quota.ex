@@ -18,9 +18,10 @@ defmodule MyApp.Thing do
   @clean ~s|DELETE FROM "thing" WHERE ends_at < now() - interval '1 hour'|
 
   @doc "Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`."
-  @spec check(String.t() | integer | atom) :: :ok | {:error, {:retry_after, pos_integer}}
-  def check(client) when client != nil do
-    client = to_string(client)
+  @spec check(String.t() | charlist | integer | atom) ::
+          :ok | {:error, {:retry_after, pos_integer}}
+  def check(client) do
+    client = text(client)
 
     case Repo.query!(@count, [client, @limit]).num_rows do
       1 -> :ok
@@ -36,4 +37,8 @@ defmodule MyApp.Thing do
     [[seconds]] = Repo.query!(@left, [client]).rows
     max(seconds, 1)
   end
+
+  # `:inet.ntoa/1` returns a charlist. Other lists raise, because two can give the same text.
+  defp text([_ | _] = id), do: for(char <- id, into: "", do: <<char::utf8>>)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -2,26 +2,31 @@ defmodule MyApp.Thing do
   @moduledoc """
   Append-only rows in a Postgres table with one partition per UTC day.
 
-  A day's partition is created by its first row. Nothing is deleted until you call `drop_day/1`, for
-  example from a nightly job. A late row creates a dropped day again: refuse rows that old.
+  A day's partition is created by its first row, but only from `@late_days` ago until tomorrow. So
+  a wrong clock cannot create tables without limit, nor a late row bring a dropped day back.
+  Nothing is deleted until you call `drop_day/1`, for example from a nightly job.
   """
 
   alias MyApp.Repo
 
+  # Keep it below the number of days for which you keep rows.
+  @late_days 7
+
   @insert """
-  INSERT INTO "thing" (id, at, data) VALUES ($1, $2::text::timestamptz, $3) ON CONFLICT DO NOTHING
+  INSERT INTO "thing" (id, at, data) VALUES ($1, $2::text::timestamptz, $3)
+  ON CONFLICT (at, id) DO NOTHING
   """
   @exists "SELECT to_regclass(quote_ident($1)) IS NOT NULL"
   @lock "SELECT pg_advisory_xact_lock(hashtext('MyApp.Thing'))"
 
   @doc """
-  Stores a row once: a retry with the same id and time changes nothing. Check a time that a client
-  sends, because each new day creates a table. Do not call it in a long transaction.
+  Stores a row once: a retry with the same id and time changes nothing. Raises if its day has no
+  partition, and is too early or too late to get one. Do not call it in a long transaction.
   """
   @spec insert(String.t() | integer, DateTime.t(), map) :: :ok
   def insert(id, %DateTime{} = at, data) when id != nil and not is_list(id) and is_map(data) do
     day = at |> DateTime.shift_zone!("Etc/UTC") |> DateTime.to_date()
-    if Repo.query!(@exists, [partition(day)]).rows == [[false]], do: create(day)
+    if Repo.query!(@exists, [partition(day)]).rows == [[false]], do: create_day(recent!(day))
     Repo.query!(@insert, [to_string(id), DateTime.to_iso8601(at), data])
     :ok
   end
@@ -36,8 +41,10 @@ defmodule MyApp.Thing do
     change(["SET LOCAL lock_timeout = 500", drop])
   end
 
-  # `PARTITION OF` would wait for every reader of the table. `ATTACH` does not.
-  defp create(day) do
+  @doc "Creates the partition of any day, as for an import of old rows."
+  @spec create_day(Date.t()) :: :ok
+  def create_day(%Date{} = day) do
+    # `PARTITION OF` would wait for every reader of the table. `ATTACH` does not.
     attach = """
     DO $$ BEGIN
       CREATE TABLE "#{partition(day)}" (LIKE "thing" INCLUDING ALL EXCLUDING IDENTITY);
@@ -48,6 +55,13 @@ defmodule MyApp.Thing do
     """
 
     change([attach])
+  end
+
+  @spec recent!(Date.t()) :: Date.t()
+  defp recent!(day) do
+    if Date.diff(day, Date.utc_today()) in -@late_days..1,
+      do: day,
+      else: raise(ArgumentError, "#{day} is not a recent day: to store it, call create_day/1")
   end
 
   # Without the lock, one of two nodes that create a partition at once would fail.

@@ -22,7 +22,7 @@ defmodule MyApp.Thing do
   @add ~s|UPDATE "thing" SET available = available + $2 WHERE item = $1|
   @insert """
   INSERT INTO "thing_reservations" (order_id, item, quantity) VALUES ($1, $2, $3)
-  ON CONFLICT DO NOTHING
+  ON CONFLICT (order_id, item) DO NOTHING
   """
   @delete ~s|DELETE FROM "thing_reservations" WHERE order_id = $1 AND item = $2|
   @held "order_id = $1 AND item = $2 AND NOT released"

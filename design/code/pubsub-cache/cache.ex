@@ -29,7 +29,7 @@ defmodule MyApp.Thing do
 
   @doc "The value, or nil: from memory, or from the database. Map keys come back as strings."
   @spec get(key) :: term
-  def get(key) when key != nil, do: read(to_string(key), 3)
+  def get(key) when key != nil and not is_list(key), do: read(to_string(key), 3)
 
   # A change discards a running load, so a caller may wait for several.
   @spec read(String.t(), non_neg_integer) :: term
@@ -47,7 +47,7 @@ defmodule MyApp.Thing do
 
   @doc "Stores a value. It raises inside a transaction."
   @spec put(key, term) :: :ok | {:error, term}
-  def put(key, value) when key != nil do
+  def put(key, value) when key != nil and not is_list(key) do
     key = to_string(key)
     # Before the commit, nodes would cache the old value, or one that is then rolled back.
     if Repo.in_transaction?(), do: raise(ArgumentError, "store #{key} after the commit")
@@ -109,6 +109,11 @@ defmodule MyApp.Thing do
     :ets.update_element(__MODULE__, key, {3, now + 5_000})
     load(key, ref, now)
   catch
+    # This SQLSTATE class is no outage: the table is gone, or may no longer be read.
+    :error, %Postgrex.Error{postgres: %{pg_code: "42" <> _}} = error ->
+      :ets.delete(__MODULE__, key)
+      reraise error, __STACKTRACE__
+
     kind, reason ->
       Logger.warning("Serving an old copy: #{Exception.format_banner(kind, reason)}")
       old

@@ -5,9 +5,10 @@ defmodule MyApp.Thing do
       MyApp.Thing.get("user-1", &load_user/1)
       MyApp.Thing.invalidate("user-1")
 
-  A lost message leaves an old copy until it expires, and a running load may miss a change. While
-  loading fails, the last value is served for up to `@stale`: shorten that for permissions.
-  Without a last value, the caller gets the exception. A load is killed after `@load_timeout`.
+  A lost message leaves an old copy until it expires, and a running load may miss a change.
+  While the source is unreachable, the last value is served until it is as old as `@stale`.
+  `outage?/2` says which failures mean that. Any other, as for a row that is gone or forbidden,
+  drops the copy and reaches the caller. A load is killed after `@load_timeout`.
   """
 
   use GenServer
@@ -19,6 +20,9 @@ defmodule MyApp.Thing do
   @stale :timer.hours(1)
   @load_timeout 30_000
   @topic "thing"
+  # Add the exception that your loader raises when its source is down.
+  @outages [DBConnection.ConnectionError, Redix.ConnectionError] ++
+             [Req.TransportError, Finch.TransportError, Mint.TransportError]
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
@@ -31,8 +35,10 @@ defmodule MyApp.Thing do
     end
   end
 
-  @doc "Drops this node's copy, and tells connected nodes to drop theirs. Call it after the commit."
+  @doc "Drops this node's copy, and tells connected nodes to drop theirs. Raises in a transaction."
   def invalidate(key) do
+    # Before the commit, nodes would load the old value again.
+    if in_transaction?(), do: raise(ArgumentError, "invalidate the key after the commit")
     drop(key)
     announce(@topic, {:changed, key})
   end
@@ -64,6 +70,8 @@ defmodule MyApp.Thing do
   end
 
   defp last_value(key, {kind, reason, stack}) do
+    if not outage?(kind, reason), do: Cachex.del(@cache, {:last, key})
+
     case Cachex.get(@cache, {:last, key}) do
       {:ok, %{} = copy} ->
         Logger.warning("serving the last copy: #{Exception.format_banner(kind, reason)}")
@@ -74,6 +82,21 @@ defmodule MyApp.Thing do
         :erlang.raise(kind, reason, stack)
     end
   end
+
+  # In Postgres, these SQLSTATE classes mean a lost connection, no resources and a shutdown.
+  @spec outage?(atom, term) :: boolean
+  defp outage?(:error, %{postgres: %{pg_code: code}}),
+    do: String.starts_with?(code, ["08", "53", "57"])
+
+  defp outage?(:error, %type{}), do: type in @outages
+  defp outage?(:exit, {:load_failed, reason}), do: reason == :killed
+  defp outage?(:exit, {reason, _call}), do: reason in [:timeout, :noproc]
+  defp outage?(_kind, _reason), do: false
+
+  # Ecto keeps the connection of an open transaction in the process dictionary.
+  @spec in_transaction?() :: boolean
+  defp in_transaction?,
+    do: Enum.any?(Process.get(), &match?({_key, %{conn_mode: :transaction}}, &1))
 
   # A broadcast blocks at a full link to a silent node, before it has reached everyone else. So it
   # runs in a task, which then tells each node separately.

@@ -24,7 +24,8 @@ export const recipes: Recipes = {
   revocation: withStoreAndCache(
     postgresRecipe(revoked, revokedMigration, 'Revokes tokens, and caches the checks.', 'phoenix_pubsub'),
     revokedRows,
-    droppedCopies,
+    // A node that cannot reach Postgres must not go on accepting a token.
+    droppedCopies.replace('@stale :timer.hours(1)', '@stale @expiry'),
   ),
   scores: withStoreAndCache(postgresRecipe(scores, scoresMigration, 'Adds points, and caches the ranks.'), scoreRows, localCache),
   cache: supervisedRecipe(droppedCopies, 'A cache that is invalidated by broadcast.', 'cachex', 'phoenix_pubsub'),

@@ -3,7 +3,7 @@
 import { drillNodesExpression, withDrill } from '../drill/recipes';
 import { withCandidate } from '../leader/recipes';
 import { expiringLock } from '../lock/recipes';
-import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
+import { mainModulePath, noRenewableLockMessage, type Recipe, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
 import raftGroup from './group.ex';
 import leaderDrill from './leader.drill.exs';
@@ -23,13 +23,7 @@ const drillSettings = `config :ra, data_dir: ~c"drill-ra"
 members = ${drillNodesExpression}
 config :my_app, MyApp.Thing.Raft, nodes: members`;
 
-export function raftRecipe(
-  template: string,
-  drill: string | undefined,
-  what: string,
-  more: readonly RecipeFile[] = [],
-  group = raft,
-): Recipe {
+export function raftRecipe(template: string, drill: string | undefined, what: string, group = raft): Recipe {
   const recipe: Recipe = {
     pieces: [
       [mainModulePath, template, what],
@@ -37,7 +31,6 @@ export function raftRecipe(
       ['lib/my_app/thing/group.ex', raftGroup, 'Calls the leader and changes members, with deadlines.'],
       ['lib/my_app/thing/machine.ex', raftMachine, 'Applies each command once.'],
       ['config/runtime.exs', raftConfig, 'Sets the Raft members and their data directory.'],
-      ...more,
     ],
     children: ['MyApp.Thing.Raft'],
     needs: ['ra'],

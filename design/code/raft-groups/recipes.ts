@@ -8,7 +8,7 @@ import groupsStore from './store.ex';
 
 export const recipes: Recipes = {
   other: {
-    ...raftRecipe(groupsStore, storeDrill, 'Values with versions, each on three of the nodes.', [], groups),
+    ...raftRecipe(groupsStore, storeDrill, 'Values with versions, each on three of the nodes.', groups),
     members: (nodes) => nodes,
   },
 };

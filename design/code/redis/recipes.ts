@@ -69,13 +69,7 @@ export const recipes: Recipes = {
   counter: counterRecipe,
   ids: counterRecipe,
   lock: withDrill(expiringLock(keyedRecipe(redisLock, 'A per-key lock that its holder renews.')), lockDrill),
-  leader: withDrill(
-    {
-      ...withCandidate(leaderRecipe),
-      notes: [...(leaderRecipe.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
-    },
-    leaderDrill,
-  ),
+  leader: withDrill(withCandidate(leaderRecipe), leaderDrill),
   events: {
     ...streamRecipe,
     notes: [

@@ -5,11 +5,18 @@ defmodule MyApp.Thing do
   when it is full.
   """
 
+  # Never shortens an earlier revocation. A time in the past would even delete it.
+  @revoke """
+  if redis.call('TTL', KEYS[1]) < ARGV[1] - redis.call('TIME')[1] then
+    redis.call('SET', KEYS[1], 1, 'EXAT', ARGV[1])
+  end
+  """
+
   @doc "Revokes a token. `expires_at` is its `exp`, in Unix seconds."
   @spec revoke(String.t(), integer) :: :ok
   def revoke(id, expires_at) when is_binary(id) and is_integer(expires_at) do
     # The extra hour covers nodes whose clocks are behind.
-    "OK" = redis(["SET", "thing:#{id}", 1, "EXAT", expires_at + 3_600])
+    redis(["EVAL", @revoke, 1, "thing:#{id}", expires_at + 3_600])
     :ok
   end
 

@@ -114,22 +114,13 @@ function subjectsOf(needs: DeploymentNeeds, { nodes: read, mentioned = [] }: Rel
 }
 
 const unreadNode = ({ root }: DeploymentNeeds): ReleaseNode => ({
-  release: undefined,
   script: `${root}rel/env.sh.eex`,
-  scriptIgnoredBy: undefined,
   startedBy: 'release',
   isComplete: false,
-  executable: undefined,
-  name: undefined,
   identity: { text: undefined, base: 'unknown', host: 'unknown' },
-  distribution: undefined,
-  ipv6: undefined,
-  cookie: undefined,
-  cookieSource: undefined,
   variables: [],
   directories: {},
   listed: [],
   remarks: [],
   discovery: [],
-  container: undefined,
 });

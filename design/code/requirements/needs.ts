@@ -2,7 +2,7 @@
 import type { ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { OptionId } from '../../decide/ids';
 import type { Answers } from '../../decide/questions';
-import { diskVariablesIn, nodesOn, productionCodeOf } from '../deployment/existing';
+import { disksOf, nodesOn, productionCodeOf, variablesInTemplate, variablesOf } from '../deployment/existing';
 import type { Plan } from '../deployment/plan';
 import { isUnedited } from '../deployment/stamp';
 import { requiredCountIn } from '../deployment/topology';
@@ -26,21 +26,23 @@ export function needsOf(
   const { app, module } = namesOf(project);
   const [node] = nodesOn(platform, project);
   const { basename = node?.discovery[0]?.basename ?? node?.name?.basename ?? app, members = 0, listed } = plan?.cluster ?? {};
-  const settings = [productionCodeOf(project), ...configuration.map(({ text }) => text)].join('\n');
-  const own = diskVariablesIn(recipe.pieces.map(([, template]) => template).join('\n'));
+  const settings = configuration.map(({ text }) => text).join('\n');
+  const before = variablesOf(project);
   // The project may have its own setting for the directory, which the wizard keeps.
-  const disks = own.filter((disk) => diskVariablesIn(settings).includes(disk));
+  const disks = disksOf(recipe).filter((disk) => [...before, ...variablesInTemplate(settings)].includes(disk));
   const ids = requirementsByOption[option] ?? [];
   const after = new Map([...project.files, ...files.map(({ path, text }) => [path, text] as const)]);
-  const before = productionCodeOf(project);
   // Without a project there is no parser, and all settings are generated ones.
   const production =
     project.files.size > 0
-      ? productionCodeOf({ ...project, files: after })
-      : settings.replace(/^ *#.*|^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
-  const requiresList = requiredCountIn(settings) > 0;
+      ? variablesOf({ ...project, files: after })
+      : variablesInTemplate(
+          settings.replace(/^ *#.*|^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, ''),
+        );
+  const wasRequired = requiredCountIn(productionCodeOf(project)) > 0;
+  const requiresList = wasRequired || requiredCountIn(settings) > 0;
   // A list that was optional so far may not be set.
-  const known = variablesIn(before).filter((name) => name !== 'CLUSTER_NODES' || !requiresList || requiredCountIn(before) > 0);
+  const known = before.filter((name) => name !== 'CLUSTER_NODES' || !requiresList || wasRequired);
   const [, ready] = /^defmodule ([\w.]+) do\n[\s\S]*^ {2}def ready\?/m.exec(files[0]?.text ?? '') ?? [];
   const [path = '', call] = ids.includes('rollout-waits')
     ? [probePathOf(app), probeCallOf(module)]
@@ -57,7 +59,7 @@ export function needsOf(
     requiresList,
     usesSqlite: project.database === 'SQLite',
     disks,
-    newVariables: variablesIn(production).filter((name) => !known.includes(name)),
+    newVariables: production.filter((name) => !known.includes(name)),
     health: after.has(path)
       ? { call, isNew: !(project.defined?.modules[call.replace(/\.[^.]+$/, '')] ?? project.files.has(path)) }
       : undefined,
@@ -67,8 +69,6 @@ export function needsOf(
     hasSeveralNodes: (project.deployment?.nodeCount?.count ?? 0) > 1,
   };
 }
-
-const variablesIn = (code: string): readonly string[] => code.match(/(?<=System\.\w+_env!?\(")\w+/g) ?? [];
 
 /** `setup` is doctor's reading of the project with this code in it. */
 export function withRequirements(code: GeneratedCode, setup: ReleaseSetup | undefined): GeneratedCode {

@@ -25,7 +25,8 @@ defmodule MyApp.Thing do
   that the function starts uses the first database, unless it calls `run/2` too.
   """
   @spec run(String.t() | integer | atom, function) :: term
-  def run(customer, work) when customer != nil and is_function(work, 0) do
+  def run(customer, work)
+      when customer != nil and not is_list(customer) and is_function(work, 0) do
     # A lookup table, because with `rem(id, count)` a new database would move almost every
     # customer.
     case with_repo(Repo, fn -> Repo.query!(@shard, [to_string(customer)]).rows end) do

@@ -1,7 +1,9 @@
 /** The probe that makes the rollout of a StatefulSet wait until the restarted member is back, and the module that it calls. */
-import { withLineBreaks } from '../line-breaks';
+
+import { findFunction } from '../../../core/elixir/facts';
 import type { InstallTarget } from '../recipe';
 import { isInUmbrella } from '../release-guard';
+import { withLineBreaks } from '../syntax';
 import template from './probe.ex';
 
 /** The template's functions for each kind of store. `disks` are the variables of its directories, and `modules` what the function calls. */
@@ -42,11 +44,12 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
   const path = probePathOf(app);
   const render = (wanted: readonly Check[]) => withLineBreaks(write(moduleWith(wanted, isInUmbrella(project))));
   const before = draft.read(path) ?? '';
-  const present = checks.filter(({ name }) => before.includes(`defp ${name}`));
+  const module = draft.factsOf(path)?.modules.find(({ name }) => name === write('MyApp.StartupProbe'));
+  const defines = (name: string) => module !== undefined && findFunction(module, name, 0) !== undefined;
+  const present = checks.filter(({ name }) => defines(name));
   const wanted = checks.filter((check) => present.includes(check) || check.disks.some((disk) => disks.includes(disk)));
   // A module of this name without the function is reported as a collision.
-  if (!before.includes(write('defmodule MyApp.StartupProbe do')) || !/^ *def check!(?:\(\))?(?: do|,)/m.test(before))
-    draft.create(path, render(wanted), 'Tells a deploy whether this node has rejoined.');
+  if (!defines('check!')) draft.create(path, render(wanted), 'Tells a deploy whether this node has rejoined.');
   else if (before === withModuledocOf(before, render(present)))
     draft.edit(path, withModuledocOf(before, render(wanted)), 'Waits for the new store too.');
   else

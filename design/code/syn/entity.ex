@@ -16,10 +16,9 @@ defmodule MyApp.Thing do
   @scope :thing
 
   @doc "Joins the scope. The supervision tree calls it, on every node."
-  # `:syn` has one event handler for all scopes: if the project has one, move the callback there.
   def setup do
-    :ok = :syn.set_event_handler(__MODULE__)
-    :ok = :syn.add_node_to_scopes([@scope])
+    # This needs syn 3.6. `set_event_handler/1` would replace the handler of every other scope.
+    :ok = :syn.add_node_to_scopes([{@scope, %{event_handler: __MODULE__}}])
     :ignore
   end
 
@@ -93,15 +92,6 @@ defmodule MyApp.Thing do
   end
 
   # A process that traps exits obeys only its supervisor. `:syn` must not wait for `terminate/2`.
-  defp stop_loser(pid) do
-    spawn(fn ->
-      result = DynamicSupervisor.terminate_child(__MODULE__.Supervisor, pid)
-
-      # The handler also gets the conflicts of other scopes, whose processes are not children.
-      if result == {:error, :not_found} do
-        Process.exit(pid, :shutdown)
-        :timer.kill_after(5_000, pid)
-      end
-    end)
-  end
+  defp stop_loser(pid),
+    do: spawn(DynamicSupervisor, :terminate_child, [__MODULE__.Supervisor, pid])
 end

@@ -14,10 +14,9 @@ defmodule MyApp.Thing do
 
   @doc "Joins the scope. The supervision tree calls it, on every node."
   @spec setup() :: :ignore
-  # `:syn` has one event handler for all scopes: if the project has one, move the callback there.
   def setup do
-    :ok = :syn.set_event_handler(__MODULE__)
-    :ok = :syn.add_node_to_scopes([@scope])
+    # This needs syn 3.6. `set_event_handler/1` would replace the handler of every other scope.
+    :ok = :syn.add_node_to_scopes([{@scope, %{event_handler: __MODULE__}}])
     :ignore
   end
 

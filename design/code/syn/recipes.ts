@@ -16,9 +16,15 @@ function synRecipe(template: string, drill: string, what: string, ...children: r
   return withDrill({ ...moduleRecipe(template, what, 'syn'), children: [setup, ...children] }, drill);
 }
 
+/** A scope can have an event handler of its own from this version. */
+const requirements = { syn: '~> 3.6' };
+
 export const recipes: Recipes = {
   presence: synRecipe(online, onlineDrill, 'Lists who is online, with each of their connections.'),
-  metadata: synRecipe(entries, entriesDrill, 'Names with metadata, which every node looks up locally.'),
+  metadata: { ...synRecipe(entries, entriesDrill, 'Names with metadata, which every node looks up locally.'), requirements },
   pinned: synRecipe(connections, connectionsDrill, 'Finds the newest connection of each id.'),
-  other: synRecipe(syn, entityDrill, 'One process for each id, which every node finds.', ...registryAndSupervisor.slice(1)),
+  other: {
+    ...synRecipe(syn, entityDrill, 'One process for each id, which every node finds.', ...registryAndSupervisor.slice(1)),
+    requirements,
+  },
 };

@@ -29,7 +29,7 @@ defmodule MyApp.Thing do
 
   @doc "The process of a document, started on this node if none runs. Prefer `join/1`."
   @spec open(String.t() | integer | atom) :: {:ok, pid} | {:error, term}
-  def open(id) when id != nil do
+  def open(id) when id != nil and not is_list(id) do
     id = to_string(id)
     name = {:global, {__MODULE__, id}}
     options = [doc_name: id, persistence: __MODULE__]

@@ -11,7 +11,7 @@ const staleReadOverrides: Partial<Option> = {
   why: 'Each node serves its last copy of a key while the source is down.',
   watch: [
     'A key that a node has not loaded within `@stale`, or since its start, still fails: read the keys that must work at boot and on a timer.',
-    'The loader must raise when the source is down: an error that it returns is cached as the value.',
+    'When the source is down, the loader must raise one of `@outages`: any other exception drops the copy, and an error that it returns is cached as the value.',
   ],
 };
 

@@ -1,6 +1,6 @@
 import Config
 
-# This example runs only in development.
+# This example runs only in development and in its tests.
 config :rooms, Rooms.Endpoint,
   adapter: Bandit.PhoenixAdapter,
   http: [ip: {127, 0, 0, 1}, port: 4000],

@@ -1,7 +1,9 @@
 /**
  * `--explore`: finds the functions that use the application's processes, and tries them on two temporary nodes per version (the rehearsal).
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { isFor } from '../../../core/lab/advice';
 import { distinctBy } from '../../../core/text/collections';
 import { LabError } from '../../error';
 import type { NodeGroup } from '../../group';
@@ -81,7 +83,10 @@ export async function explore(
   try {
     const sides = await Promise.all([open('new'), ...(previous ? [open('old')] : [])]);
     const unknown = sides[0].unknown.find((pattern) => sides.every((side) => side.unknown.includes(pattern)));
-    if (unknown) throw new LabError(`\`${unknown}\` is no module or public function of this project. --explore-list shows the names.`);
+    if (unknown)
+      throw new LabError(
+        `\`${unknown}\` is no module or public function of this project.${isFor('terminal') ? ' --explore-list shows the names.' : ''}`,
+      );
     // Exclude a function if either version excludes it: a message that is harmless in one may have side effects in the other.
     const leftOut = uniqueByName(sides.flatMap((side) => side.leftOut));
     const isAllowed = (each: string) => !leftOut.some((omission) => omission.name === each);

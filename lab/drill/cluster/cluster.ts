@@ -40,6 +40,7 @@ export class Cluster extends Recorder {
   silentLinks: readonly Link[] = [];
   #tickMs: number | undefined;
   readonly #members = new Map<Label, Member>();
+  readonly #preloaded = new Map<Label, Promise<LabNode>>();
   readonly #discovery = new Discovery(this.#members, this);
 
   constructor(
@@ -68,11 +69,23 @@ export class Cluster extends Recorder {
     return member;
   }
 
+  /** Boots the VM for a terminated node's restart in the background. It is no member until `load` takes it, and reports its errors. */
+  preload(label: Label): void {
+    const booting = this.#bootVm(label);
+    booting.catch(() => {});
+    this.#preloaded.set(label, booting);
+  }
+
+  #bootVm(label: Label): Promise<LabNode> {
+    return this.group.boot(label, this.nameOf(label), label === consoleLabel, this.version);
+  }
+
   /** Boots the VMs. No other node can reach them before `start`. */
   async load(labels: readonly Label[]): Promise<void> {
     const { version } = this;
     const loading = labels.map(async (label) => {
-      const node = await this.group.boot(label, this.nameOf(label), label === consoleLabel, version);
+      const node = await (this.#preloaded.get(label) ?? this.#bootVm(label));
+      this.#preloaded.delete(label);
       const member: Member = { node, version, state: 'loaded' };
       this.#members.set(label, member);
       void node.vm.exited.then((status) => this.#onExit(member, status));

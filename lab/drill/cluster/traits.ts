@@ -1,4 +1,5 @@
 /** Derives drill settings from a project's libraries and sources: how long to wait, and whether clusters can run concurrently. */
+import { option } from '../../../core/lab/advice';
 import type { DrillHistory } from '../../history/drill';
 import { type Lab, labelOf, maxNodes } from '../../lab';
 import type { Environment } from '../../nodes/child';
@@ -34,7 +35,7 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
     settle: { ms: slowest?.recoversInMs ?? defaultSettleMs, because: slowest?.name ?? 'the default' },
     warmUpMs: Math.max(0, ...packages.map(({ warmsUpInMs = 0 }) => warmsUpInMs)),
     bootGapMs: Math.max(200, ...packages.map(({ bootsApartMs = 0 }) => bootsApartMs)),
-    shared: sharedStoreOf(lab, env, lab.template !== undefined, sources) ?? (serial ? 'a store, as --serial says' : undefined),
+    shared: sharedStoreOf(lab, env, lab.template !== undefined, sources) ?? (serial ? `a store, as ${option('serial')} says` : undefined),
     hasDatabase: lab.template !== undefined,
     releaseTickMs: releaseTickMs(lab.project.root),
     hasFixedNames:

@@ -1,5 +1,6 @@
 /** Summarizes which parts of the application a drill checked and which it did not. */
 
+import { bothOptions, option, options } from '../../../core/lab/advice';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import type { DrillHistory, Look } from '../../history/drill';
 import { availabilityOf } from '../../oracles/drill/availability';
@@ -46,7 +47,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const split = predicate ?? splits[0];
   const twoLeaders =
     split &&
-    `Two leaders during a partition: ${calledFunctionName(split.text)} held on ${nodesText(split.nodes)}. Unless your design allows that, forbid it with --at-most-one.`;
+    `Two leaders during a partition: ${calledFunctionName(split.text)} held on ${nodesText(split.nodes)}. Unless your design allows that, forbid it with ${option('at-most-one')}.`;
   const gaps = presentLines([
     twoLeaders,
     amounts.length === 0 && uncounted,
@@ -193,7 +194,7 @@ function expressionDoubt({ history, baseline, attempts, wasRead }: Observations,
     const answer = attempts.find((write) => write.answer)?.answer;
     return `No write was acknowledged, so none could be checked${answer ? `. The first answer was ${truncateLine(answer, 200)}` : ''}.`;
   }
-  if (expressions.write && !wasRead) return 'The writes were never read back: --observe must return the stored counters.';
+  if (expressions.write && !wasRead) return `The writes were never read back: ${option('observe')} must return the stored counters.`;
   if (expressions.observe && !wasRead) return `${expressions.observe.text} never returned a value.`;
   if (expressions.observe && baseline.observationDrifts) {
     return `What ${expressions.observe.text} returns changes without a fault, so it was not compared. Leave out times and counters.`;
@@ -243,7 +244,7 @@ function observedValueLine({ history, baseline, wasRead, survives }: Observation
   const { expressions } = history.drill;
   if (expressions.write || !wasRead || baseline.observationDrifts) return undefined;
   if (survives) return 'The observed state was compared across nodes, and with its value after the setup.';
-  return `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node' : 'there is no --setup'}.`;
+  return `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node' : `there is no ${option('setup')}`}.`;
 }
 
 /** Lists the checks that need an option that the user did not pass. */
@@ -254,16 +255,16 @@ function missingOptionLines(history: DrillHistory, { own, amounts, otherModules 
     own.names.length === 0 &&
       !hasCalls &&
       !expressions.setup &&
-      'Not watched: no cluster-wide name of yours was held. If processes start on demand, start some with --setup.',
-    !expressions.observe && !hasCalls && 'Not watched: state and writes. Check them with --observe and --write.',
+      `Not watched: no cluster-wide name of yours was held. If processes start on demand, start some with ${option('setup')}.`,
+    !expressions.observe && !hasCalls && `Not watched: state and writes. Check them with ${bothOptions('observe', 'write')}.`,
     !hasCalls &&
       (amounts.length === 0 || Object.keys(expressions).length + invariants.length === 0) &&
-      'An idle application has little to lose. --explore finds calls that give it something.',
+      `An idle application has little to lose. ${option('explore')} finds calls that give it something.`,
     !expressions.observe &&
       !hasCalls &&
       otherModules.length > 0 &&
       `Watched only for crashes and deadlocks: the processes of ${countWithNoun(otherModules.length, 'module')} of yours, ${shortList(otherModules)}.`,
-    expressions.observe && !expressions.write && 'Not watched: whether calls succeed during a deploy. Check that with --write.',
+    expressions.observe && !expressions.write && `Not watched: whether calls succeed during a deploy. Check that with ${option('write')}.`,
   ];
 }
 
@@ -289,7 +290,9 @@ export function repeatBootAdvice(scenarios: readonly ScenarioOutcome[]): readonl
   const isCleanOnce = scenarios.some(
     ({ scenario, status, runs }) => scenario === 'boot-together' && (status === 'passed' || status === 'survived') && runs.of === 1,
   );
-  return isCleanOnce ? ['boot-together ran once, and boot races are intermittent. Try --scenario boot-together --repeat 10.'] : [];
+  return isCleanOnce
+    ? [`boot-together ran once, and boot races are intermittent. Try ${options({ scenario: 'boot-together', repeat: 10 })}.`]
+    : [];
 }
 
 /** Says that a store never lost all its nodes at once. That is no default, since a store may live in memory by design. */
@@ -298,7 +301,7 @@ export function killAllAdvice({ drill, clusters }: DrillHistory): readonly strin
   for (const timeline of clusters)
     for (const [{ type }, { nodes }] of replay(timeline))
       if (type === 'node' && [...nodes.values()].filter((state) => state === 'killed').length >= drill.nodes) return [];
-  return ['Not tried: killing all nodes at once. If the data must survive that, try --scenario kill-all.'];
+  return [`Not tried: killing all nodes at once. If the data must survive that, try ${option('scenario', 'kill-all')}.`];
 }
 
 /** Summarizes the writes, without claiming that unchecked ones survived. */

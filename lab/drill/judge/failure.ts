@@ -1,5 +1,6 @@
 /** Turns a cause into a reported failure: rule, message, source location and the steps that led to it. */
 
+import { option } from '../../../core/lab/advice';
 import { isOneOf } from '../../../core/text/one-of';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type NodeReport, type Timeline } from '../../history/drill';
@@ -70,7 +71,7 @@ function mergeCrashLines(details: readonly string[]): readonly string[] {
 function settleHintOf({ events }: Timeline, { lasting, at }: DetectedProblem): readonly string[] {
   const wait = events.filter((event) => event.type === 'judged').find((event) => event.at === at);
   if (!lasting || !wait) return [];
-  return [`The drill waited ${Math.round((at - wait.since) / 100) / 10} s for recovery. Use --settle to wait longer.`];
+  return [`The drill waited ${Math.round((at - wait.since) / 100) / 10} s for recovery. Use ${option('settle')} to wait longer.`];
 }
 
 /** Describes the fault as a time clause, e.g. "after node b is killed". */

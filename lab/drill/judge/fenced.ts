@@ -1,9 +1,10 @@
 /** Adjusts a scenario's result after the fence has blocked an outside access. */
+import { option } from '../../../core/lab/advice';
 import { capitalize } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import { allowFlagOf, blockedAccessText, fenceAdvice } from '../../history/fence';
 
-const exploreAdvice = 'Stub that in this Mix environment, or leave out the function with --explore-without.';
+const exploreAdvice = (): string => `Stub that in this Mix environment, or leave out the function with ${option('explore-without')}.`;
 
 interface Outcome {
   readonly doubt: string | undefined;
@@ -21,7 +22,7 @@ export function discountFenceFailures<Run extends Outcome>(events: readonly Dril
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));
   const text = (these: typeof met) => `${capitalize(blockedAccessText(these))}.`;
   const blocksCalls = met.some((event) => event.blocksCalls);
-  const advice = fenceAdvice(met, blocksCalls ? undefined : exploreAdvice);
+  const advice = fenceAdvice(met, blocksCalls ? undefined : exploreAdvice());
   if (met.length > 0 && run.failures.length > 0)
     return { ...run, failures: [], doubt: `${text(met)} What went wrong afterwards may follow from that. ${advice}` };
   if (blocksCalls) return { ...run, doubt: `${text(met)} ${advice}` };

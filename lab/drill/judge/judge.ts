@@ -5,6 +5,7 @@ import { baselineOf } from '../../oracles/drill/baseline';
 import { causesOf } from '../../oracles/drill/causes';
 import { type Examination, examine } from '../../oracles/drill/index';
 import { judgeMixedVersions } from '../../oracles/drill/mixed-versions';
+import { scriptDoubtsOf } from '../../oracles/drill/script';
 import { stateOf } from '../../oracles/drill/state';
 import type { DrillFailure, DrillResult, DrillStatus, RunFailure, ScenarioOutcome } from '../result';
 import { describeClashes } from './clash';
@@ -42,6 +43,7 @@ export function judge(history: DrillHistory): DrillResult {
   const status = statusOf(history, scenarios);
   const consistency = measurementOf(history, status, failures);
   const untried = status === 'passed' ? killAllAdvice(history) : [];
+  const scriptDoubts = scriptDoubtsOf(history);
   return {
     drill: history.drill,
     status,
@@ -51,6 +53,7 @@ export function judge(history: DrillHistory): DrillResult {
     watched: covered.watched,
     ...(covered.caveat && { caveat: covered.caveat }),
     ...(covered.splitRead && { splitRead: covered.splitRead }),
+    ...(scriptDoubts.length > 0 && { scriptDoubts }),
     coverage: [...covered.coverage, ...repeatBootAdvice(scenarios), ...untried],
     gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...untried, ...history.notes],
   };

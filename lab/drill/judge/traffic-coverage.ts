@@ -1,4 +1,5 @@
 /** Summarizes which of a drill's calls were checked, and which functions `--explore` skipped. */
+import { bothOptions, option, whichLists } from '../../../core/lab/advice';
 import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
 import type { Exploration, SkippedFunction } from '../../history/traffic';
@@ -35,15 +36,16 @@ function omissionLines(title: string, omissions: readonly SkippedFunction[] = []
           4,
         )} (${truncateLine(reason, 140)}).`,
     ),
-    ...(others.length > 0 ? [`${title}: ${joinTruncated(others, 30)} (other reasons, which --format json lists).`] : []),
+    ...(others.length > 0 ? [`${title}: ${joinTruncated(others, 30)} (other reasons${whichLists('--format json')}).`] : []),
   ];
 }
 
 function caveatOf({ functions, leftOut }: Exploration, kept: number): string {
-  const advice = 'Add a function with --explore-with, or write the calls with --setup or --write.';
-  if (kept > 0) return `--explore wrote nothing: no call was seen to start a process or change state, so no loss could show. ${advice}`;
-  if (functions.length > 0) return `--explore called nothing in the drill: the rehearsal dropped every function. ${advice}`;
-  return `--explore called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${advice}`;
+  const advice = `Add a function with ${option('explore-with')}, or write the calls with ${option('setup')} or ${option('write')}.`;
+  if (kept > 0)
+    return `${option('explore')} wrote nothing: no call was seen to start a process or change state, so no loss could show. ${advice}`;
+  if (functions.length > 0) return `${option('explore')} called nothing in the drill: the rehearsal dropped every function. ${advice}`;
+  return `${option('explore')} called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${advice}`;
 }
 
 export function trafficCoverage(history: DrillHistory): TrafficCoverage {
@@ -76,12 +78,12 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     exclusive.length > 0 && `Watched for two leaders that outlast a fault: ${joinTruncated(exclusive, 4)}.`,
     outcomes.length > 0 &&
       (states > 0
-        ? `Watched for a return to the first state: ${countWithNoun(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`
+        ? `Watched for a return to the first state: ${countWithNoun(states, 'cluster-wide name')}. A partial loss needs ${bothOptions('write', 'observe')}.`
         : 'Not watched for lost state: the calls made no lasting change to a process with a cluster-wide name.'),
     outcomes.length > 0 &&
       states === 0 &&
       !drill.expressions.observe &&
-      'To check that rows or other state survive each fault, add --write and --observe.',
+      `To check that rows or other state survive each fault, add ${bothOptions('write', 'observe')}.`,
     ...(explored ? broken : []),
   ];
   const hasWritten =

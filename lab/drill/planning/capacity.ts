@@ -11,7 +11,7 @@ export interface Capacity {
 }
 
 /** Nodes are mostly idle, so the CPU limits only how many can boot at once. */
-export const bootingNodesPerCore = 6;
+const bootingNodesPerCore = 6;
 /** What a node of a large application takes. */
 export const bytesPerNode = 300e6;
 /** What a node of a typical application takes. */

@@ -1,8 +1,10 @@
 /** Shares the machine among drills that run at the same time. Their clusters start in the order in which they asked. */
 import { type MachineNow, thisMachine } from '../../nodes/machine';
-import { bootingNodesPerCore, bytesPerNode, freeBytesPerNode } from './capacity';
+import { bytesPerNode, freeBytesPerNode } from './capacity';
 import type { Timetable } from './estimate';
 
+/** This many booting VMs keep a core busy. Another cluster beside them would only delay the ones that asked first. */
+const busyNodesPerCore = 2;
 /** A node that has booted mostly waits, and takes about a hundredth of a core. */
 const runningNodesPerCore = 24;
 /** One thread of the CLI polls every node and relays all their traffic, however many cores there are. */
@@ -74,6 +76,6 @@ export class NodePool {
     if (booting + running + nodes > this.#size) return false;
     // Measure again: the running nodes may be larger than assumed, and other programs take memory too.
     const { cores, freeBytes } = this.machine();
-    return (booting === 0 || booting + nodes <= cores * bootingNodesPerCore) && (booting + nodes) * bytesPerNode <= freeBytes;
+    return booting <= cores * busyNodesPerCore && (booting + nodes) * bytesPerNode <= freeBytes;
   }
 }

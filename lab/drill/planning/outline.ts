@@ -1,5 +1,7 @@
 /** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
+
 import path from 'node:path';
+import { isFor, option } from '../../../core/lab/advice';
 import { LabError } from '../../error';
 import { type DrillOutline, expressionNames, type Label, type ScenarioName } from '../../history/drill';
 import type { Place } from '../../history/place';
@@ -56,7 +58,9 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
   const place = spec.place && relative(spec.place);
   const where = place ? `${place.path}:${place.line}: ` : '';
   if (spec.scenarios?.includes('deploy') && !spec.from)
-    throw new LabError(`${where}the scenario \`deploy\` needs the old version. Give its git ref with --from.`);
+    throw new LabError(
+      `${where}the scenario \`deploy\` needs the old version. Give its git ref with ${isFor('editor') ? '`from` in the drill file' : option('from')}.`,
+    );
   const script = spec.scenarios?.includes('steps') ? spec.script : undefined;
   if (spec.scenarios?.includes('steps') && !script)
     throw new LabError(`${where}the scenario \`steps\` needs a drill file with \`steps do … end\`. See docs/lab/drill.md.`);

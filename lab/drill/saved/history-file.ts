@@ -1,7 +1,9 @@
 /** Parses a saved history. Every field is validated, so that the oracles and the picture can trust the types. */
+
 import * as z from 'zod/mini';
 import { array, object, exactOptional as optional } from 'zod/mini';
 import { toDotPath } from 'zod/v4/core';
+import { command } from '../../../core/lab/advice';
 import { LabError } from '../../error';
 import type {
   DrillEvent,
@@ -307,7 +309,7 @@ export function parseHistoryFile(text: string): HistoryFile {
   const json = parseJson(text);
   const head: { format?: unknown; version?: unknown } = typeof json === 'object' && json !== null ? json : {};
   if (head.format !== 'netsplit-drill-history')
-    throw new LabError('This is not a drill history. `netsplit drill --history PATH` writes one.');
+    throw new LabError(`This is not a drill history. ${command('drill', '--history', 'PATH')} writes one.`);
   if (typeof head.version === 'number' && head.version > currentFormatVersion) {
     throw new LabError(
       `This drill history has version ${head.version}, and this Netsplit reads version ${currentFormatVersion}. Update Netsplit.`,
@@ -334,6 +336,6 @@ function parseJson(text: string): unknown {
     return JSON.parse(text, (_, value) => value ?? undefined);
   } catch {
     const what = text.includes('netsplit-drill-history') ? 'This drill history is damaged or incomplete' : 'This is not a drill history';
-    throw new LabError(`${what}: it is not valid JSON. \`netsplit drill --history PATH\` writes one.`);
+    throw new LabError(`${what}: it is not valid JSON. ${command('drill', '--history', 'PATH')} writes one.`);
   }
 }

@@ -15,6 +15,7 @@ export const killInCut: Scenario = {
     await stage.cluster.kill(victim);
     await stage.untilTakenOver(held, side, stage.takeoverMs);
     await Promise.all([stage.hold(1000), untilHoldersStable(stage)]);
+    stage.cluster.preload(victim);
     await heal(stage);
     await restart(stage, victim);
   },

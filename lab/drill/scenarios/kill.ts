@@ -18,6 +18,7 @@ export const kill: Scenario = {
     if (victim === undefined) return;
     stage.step(`${victim} is killed`);
     await stage.cluster.kill(victim);
+    stage.cluster.preload(victim);
     await stage.settle();
     await restart(stage, victim);
   },

@@ -67,7 +67,7 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held, isBri
   // Close on a timer, so that a slow look cannot delay the last side for longer than `net_ticktime` would allow.
   const timer = setTimeout(close, maxDetectionGapMs(cluster.tickMs));
   try {
-    await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs);
+    await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs, 'soon');
     const takeoverMs = isBrief ? stage.takeoverMs / 2 : stage.takeoverMs;
     await stage.untilTakenOver(held, others, others.length >= last.length ? takeoverMs : nodedownReactionMs);
     if (stage.clients?.readOnlyNodes.length) {
@@ -82,7 +82,7 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held, isBri
   }
   close();
 
-  const isNoticed = await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs);
+  const isNoticed = await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs, 'soon');
   // Wait for the nodes within each side to reconnect, since `:global` may drop those connections too. Also give an old holder time to step
   // down: if it does so now, there were two holders only because it noticed the cut late.
   const isSingle = () => exclusiveHolders(stage).every((holders) => holders.length === 1);

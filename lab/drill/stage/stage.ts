@@ -56,6 +56,8 @@ export interface StageOptions extends ClusterOptions {
 
 /** A cluster has settled once nothing was wrong for this long, in at least this many looks. */
 const settleThreshold = { ms: 1500, looks: 4 };
+/** Nodes mostly react to a fault within a second, and the usual pause between looks would be much of that wait. */
+const quickLooks = { leastPauseMs: 50, shareOfWait: 0.2, forMs: 1000 };
 /** If looks average longer than this, a wait's time limit is extended, up to threefold. */
 const slowLookMs = 750;
 /**
@@ -202,14 +204,19 @@ export class Stage {
     await this.watch.now();
   }
 
-  /** Waits until `isDone` is true after a look. Returns false on timeout. */
-  async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
+  /** Waits until `isDone` is true after a look. Returns false on timeout. If that is `expected` soon, the first looks come quicker. */
+  async until(isDone: () => boolean, limitMs: number, expected?: 'soon'): Promise<boolean> {
     const since = this.cluster.now();
-    for (let looks = 1; ; looks++) {
-      await (looks === 1 ? this.watch.now() : this.watch.next());
-      if (isDone()) return true;
-      if (hasTimedOut(this.cluster.now() - since, looks, limitMs)) return false;
+    const elapsedMs = () => this.cluster.now() - since;
+    await this.watch.now();
+    // These looks are not counted, so that a busy machine still gets its longer limit.
+    while (expected && !isDone() && elapsedMs() < Math.min(quickLooks.forMs, limitMs))
+      await this.hold(Math.max(quickLooks.leastPauseMs, quickLooks.shareOfWait * elapsedMs()));
+    for (let looks = 1; !isDone(); looks++) {
+      if (hasTimedOut(elapsedMs(), looks, limitMs)) return false;
+      await this.watch.next();
     }
+    return true;
   }
 
   /**
@@ -232,14 +239,15 @@ export class Stage {
     const isWritable = (label: Label) =>
       (!this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since) &&
       (this.clients?.hasServed('put', [label], since) ?? true);
-    await this.until(() => {
+    const isTakenOver = () => {
       tell();
       const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(nameKey));
       return (
         (held.every((holder) => now.has(nameKey(holder)) || this.traffic?.isOnDemand(nameKey(holder))) && labels.some(isWritable)) ||
         !labels.some((label) => this.cluster.up.includes(label))
       );
-    }, limitMs);
+    };
+    await this.until(isTakenOver, limitMs, 'soon');
   }
 
   /** Waits for the connected cluster to settle, and records a `judged` event for the oracles. */

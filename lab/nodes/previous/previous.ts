@@ -3,11 +3,12 @@ import path from 'node:path';
 import { excerpt, LabError } from '../../error';
 import type { Place } from '../../history/place';
 import type { Deploy, Version } from '../../history/versions';
+import { remove } from '../directories';
 import { missingVariableAdvice } from '../explain';
 import { buildVariant, lacksDependencies, type Project } from '../project';
 import type { Run } from '../run';
 import { dependenciesOf } from './dependencies';
-import { exportCommit } from './export';
+import { type CommitExport, exportCommit } from './export';
 import { shellWord } from './git';
 import { claimBuildDirectory } from './home';
 import { fileDiffsOf, newMigrations, placeOf } from './places';
@@ -34,10 +35,28 @@ function isReportedMissing(file: string, root: string, output: string): boolean 
   );
 }
 
-export async function buildPrevious(run: Run, present: Project, ref: string): Promise<PreviousVersion> {
+function withoutFiles({ tree, hidden, entries, untracked }: CommitExport, isLeftOut: (file: string) => boolean): CommitExport {
+  for (const file of entries.keys()) if (isLeftOut(file)) remove(tree + file);
+  return {
+    tree,
+    hidden: new Set([...hidden].filter((file) => !isLeftOut(file))),
+    entries: new Map([...entries].filter(([file]) => !isLeftOut(file))),
+    untracked: untracked.filter((file) => !isLeftOut(file)),
+  };
+}
+
+export interface PreviousOptions {
+  /** What messages call the ref, if it is a commit that the user named otherwise. */
+  readonly atName?: string | undefined;
+  /** Selects the files that are taken from the working tree all the same, by their path in the project. */
+  readonly keeps?: ((file: string) => boolean) | undefined;
+}
+
+export async function buildPrevious(run: Run, present: Project, at: string, options: PreviousOptions = {}): Promise<PreviousVersion> {
+  const { keeps, atName: ref = at } = options;
   const { root, mixEnv } = present;
-  const { repository, commit } = await checkRef(root, run.env, ref);
-  const exported = await exportCommit(run, repository, commit);
+  const { repository, commit } = await checkRef(root, run.env, at, ref);
+  const exported = withoutFiles(await exportCommit(run, repository, commit), (file) => keeps?.(path.relative(root, file)) ?? false);
   const edits = await fileDiffsOf(run, root, exported);
   const locked = await dependenciesOf(run, present, exported);
   const absent = [...exported.hidden].filter((file) => !exported.entries.has(file));

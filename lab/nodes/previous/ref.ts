@@ -1,5 +1,7 @@
 /** Resolves the git ref of an old version, for `drill --from` and `verify`. */
+
 import path from 'node:path';
+import { isFor, option } from '../../../core/lab/advice';
 import { fetchCommand } from '../../../core/text/fetch-command';
 import { repositoryOf } from '../../../host/paths';
 import { excerpt, LabError } from '../../error';
@@ -8,11 +10,13 @@ import { findProjectRoot } from '../project';
 import { Git } from './git';
 
 /** Resolves `ref` to a commit. Throws a `LabError` if there is none, or if the commit lacks the project's `mix.exs`. */
-export async function checkRef(cwd: string, env: Environment, ref: string): Promise<{ repository: string; commit: string }> {
+export async function checkRef(cwd: string, env: Environment, ref: string, name = ref): Promise<{ repository: string; commit: string }> {
   const root = findProjectRoot(cwd);
   const repository = repositoryOf(root);
   if (repository === undefined)
-    throw new LabError(`${root} is not in a git repository, so it has no version \`${ref}\`. Run the drill in a clone, or without --from.`);
+    throw new LabError(
+      `${root} is not in a git repository, so it has no version \`${ref}\`. Run the drill in a clone${isFor('editor') ? '' : `, or without ${option('from')}`}.`,
+    );
   if (!/^[^-\0][^\0]*$/.test(ref)) throw new LabError(`\`${ref}\` is not a git ref. Name a branch, a tag or a commit.`);
   const git = new Git(repository, { env });
   const object = await git.find(ref);
@@ -20,7 +24,7 @@ export async function checkRef(cwd: string, env: Environment, ref: string): Prom
   if (!commit) throw await missingRefError(git, repository, ref);
   const manifest = path.relative(repository, path.join(root, 'mix.exs'));
   if (!(await git.find(`${commit}:${manifest}`)))
-    throw new LabError(`there is no ${manifest} at \`${ref}\`. Name a commit that has the project in this directory.`);
+    throw new LabError(`there is no ${manifest} at \`${name}\`. Name a commit that has the project in this directory.`);
   return { repository, commit };
 }
 

@@ -3,6 +3,7 @@
  * a fault are ignored, and a brief outage only gets a note.
  */
 
+import { option } from '../../../core/lab/advice';
 import { groupBy } from '../../../core/text/collections';
 import { countWithNoun, formatSeconds, truncateLine } from '../../../core/text/words';
 import {
@@ -208,7 +209,7 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     details: [
       `${failed.length} of ${countWithNoun(made, 'call')} failed within ${formatSeconds(until - since)}, from ${formatSeconds(since)} on.`,
       ...errors.slice(0, 3).map((same) => `${countWithNoun(same.length, 'call')} on ${nodesText(writingNodesOf(same))}: ${same[0].answer}`),
-      ...(period.kind === 'deploy' ? [] : ['They still failed when the time to settle was over. Use --settle to wait longer.']),
+      ...(period.kind === 'deploy' ? [] : [`They still failed when the time to settle was over. Use ${option('settle')} to wait longer.`]),
     ],
   };
 }

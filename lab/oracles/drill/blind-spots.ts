@@ -1,4 +1,5 @@
 /** Finds partitions during which an invariant was sampled too little to conclude that it held. */
+import { option } from '../../../core/lab/advice';
 import type { DrillHistory, Invariant, Label } from '../../history/drill';
 import { invariantCovers, isUnanswered, overlapMs } from './invariants';
 import { maxDetectionGapMs, type Partition, type Snapshot } from './partitions';
@@ -57,7 +58,9 @@ function staggeredCutBlindSpot(invariant: Invariant, partition: Partition): Blin
   const complete = snapshots.filter((snapshot) => unreadIn([snapshot]).length === 0);
   const keeper = unaware.find((label) => complete.every((snapshot) => holdersIn(snapshot).some(({ pid }) => nodeOf(pid) === label)));
   if (keeper && complete.some(isShared))
-    return doubt(`"${name}" briefly had a second holder, and node ${keeper} never stepped down, so that was no handover. Try --repeat 3.`);
+    return doubt(
+      `"${name}" briefly had a second holder, and node ${keeper} never stepped down, so that was no handover. Try ${option('repeat', 3)}.`,
+    );
   if (endsInOverlap(window))
     return note(`"${name}" had two holders until both sides had noticed the cut. Your net_ticktime keeps that too short to report.`);
   if (isWindowShort) return undefined;

@@ -1,4 +1,5 @@
 /** Runs the drill oracles, on a cluster's current state (`problemsNow`) or on its whole timeline (`examine`). */
+import { option } from '../../../core/lab/advice';
 import { countWithNoun } from '../../../core/text/words';
 import {
   consoleLabel,
@@ -249,7 +250,7 @@ function noteDisagreement({ history, noted }: Examiner, { moment, note }: Replay
   if (noted.has(key) || exclusiveReadRecords(history, moment.state, call).length > 0) return;
   noted.add(key);
   const name = calledFunctionName(history.drill.calls?.[call]?.text ?? '');
-  note(key, `The nodes answer ${name} differently. If they must agree, use --observe.`);
+  note(key, `The nodes answer ${name} differently. If they must agree, use ${option('observe')}.`);
 }
 
 function examineLook(
@@ -346,8 +347,8 @@ function examineOutages({ history, timeline, firstScenario, sightings, notes }: 
   }
 }
 
-const intermittentRoleAdvice =
-  'The expression must stay true on one node. For a periodic job, test which node schedules it, or count its runs in `steps`. For a slow election, raise --settle.';
+const intermittentRoleAdvice = (): string =>
+  `The expression must stay true on one node. For a periodic job, test which node schedules it, or count its runs in \`steps\`. For a slow election, raise ${option('settle')}.`;
 
 /**
  * Returns an inconclusive problem for a cluster that never settled but had no lasting problem. Differing views are ignored, since groups
@@ -357,7 +358,8 @@ function neverSettledProblem(problems: readonly Problem[]): Problem | undefined 
   const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
   if (!problem) return undefined;
   // A subject in quotes is an `at_most_one` role, rather than an Oban or `:ra` leader (see `subjectOf`).
-  const advice = problem.kind === 'no-leader' && problem.subject.startsWith('"') ? intermittentRoleAdvice : 'Try a longer --settle.';
+  const advice =
+    problem.kind === 'no-leader' && problem.subject.startsWith('"') ? intermittentRoleAdvice() : `Try a longer ${option('settle')}.`;
   const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. ${advice}`];
   return { ...problem, kind: 'unknown', key: 'unrest', details };
 }

@@ -1,5 +1,6 @@
 /** Finds version clashes: problems of a mixed-version deploy that neither version has on its own. */
 
+import { option } from '../../../core/lab/advice';
 import { isOneOf } from '../../../core/text/one-of';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, DrillOutline, EventOf, Label, Timeline } from '../../history/drill';
@@ -206,7 +207,7 @@ export function judgeMixedVersions(history: DrillHistory, timeline: Timeline): M
     uncompared: isCompared ? [] : suspects,
     notes: first
       ? [
-          `Not reported, because one version alone has it too (see --scenario rolling): ${truncateLine(first.problem.details.slice(0, 2).join('; '), 300)}`,
+          `Not reported, because one version alone has it too (see ${option('scenario', 'rolling')}): ${truncateLine(first.problem.details.slice(0, 2).join('; '), 300)}`,
         ]
       : [],
     doubt: doubts.find((doubt) => typeof doubt === 'string'),

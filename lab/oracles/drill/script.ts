@@ -1,20 +1,29 @@
 /** Checks that a script's assertions held, and that it checked anything at all. */
+
 import { countWithNoun } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
 import { hasLink } from '../../history/links';
-import type { ScriptCall, ScriptEnd } from '../../history/script';
+import type { ScriptCall, ScriptDoubt, ScriptEnd } from '../../history/script';
 import type { ClusterState } from './cluster-state';
 import type { OracleContext, Problem } from './problem';
 import { allAnswered, liveHolders, upNodes } from './state';
 import { calledFunctionName } from './text';
 
-export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, details, assertions }: ScriptEnd): Problem | undefined {
-  const about = { key: 'script', subject: text, place, nodes: [] };
-  const unknown = (why: string): Problem => ({ ...about, kind: 'unknown', details: [`${place.path}:${place.line}: ${why}`] });
-  if (outcome === 'failed') return { ...about, kind: 'assertion-fails', details };
-  if (outcome === 'invalid') return unknown(text);
-  if (assertions > 0 || drill.invariants.length > 0 || drill.expressions.observe || drill.calls || drill.consistency) return undefined;
-  return unknown('the steps checked nothing. Add an `assert`, a `wait_until` or an invariant.');
+export function scriptProblem(history: DrillHistory, end: ScriptEnd): Problem | undefined {
+  const about = { key: 'script', subject: end.text, place: end.place, nodes: [] };
+  if (end.outcome === 'failed') return { ...about, kind: 'assertion-fails', details: end.details };
+  const doubt = scriptDoubtOf(history, end);
+  return doubt && { ...about, kind: 'unknown', details: [doubt.reason] };
+}
+
+export const scriptDoubtsOf = (history: DrillHistory): readonly ScriptDoubt[] =>
+  history.clusters.flatMap(({ events }) => events.flatMap((event) => (event.type === 'script-end' && scriptDoubtOf(history, event)) || []));
+
+function scriptDoubtOf({ drill }: DrillHistory, { outcome, place, text, assertions }: ScriptEnd): ScriptDoubt | undefined {
+  const hasChecks = assertions > 0 || drill.invariants.length > 0 || drill.expressions.observe || drill.calls || drill.consistency;
+  if (outcome === 'failed' || (outcome === 'finished' && hasChecks)) return undefined;
+  const message = outcome === 'invalid' ? text : 'the steps checked nothing. Add an `assert`, a `wait_until` or an invariant.';
+  return { reason: `${place.path}:${place.line}: ${message}`, message, place };
 }
 
 /** Returns e.g. `['3 assertions']`, or `[]`. A failed assertion counts too. Assertions count only if the script called a node. */

@@ -6,7 +6,7 @@ import { countWithNoun } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
 import { type Change, isValueChange, referencedTable, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
-import { maskKeyLikeWords, subjectOf } from './outside';
+import { mailCountsOf, maskKeyLikeWords, subjectOf } from './outside';
 import { isSecretColumn, mayBeSecret, secretPlaceholder } from './secrets';
 import { differInTense, futureTime } from './tense';
 
@@ -35,12 +35,14 @@ export function differenceLines(comparison: Comparison, where: string): readonly
   const changes = withoutReferenceChanges(comparison.changes);
   const rows = changes.slice(0, maxLines).flatMap((change) => {
     const kind = effectKindOf(change.table);
+    if (kind === 'mail' && !isValueChange(change))
+      return mailCountsOf(change.table, comparison).map(([label, got, wanted]) => line(label, `${got}`, `${wanted}`));
     if (kind && !(kind === 'job' && isValueChange(change))) {
       const shown = (value: string | number) => maskKeyLikeWords(hide(`${value}`));
-      return [line(subjectOf(change, comparison), shown(change.got), shown(change.wanted))];
+      return [line(subjectOf(change), shown(change.got), shown(change.wanted))];
     }
     if (!isValueChange(change)) return [line(change.table, countWithNoun(change.got, 'row'), `${change.wanted}`)];
-    const subject = kind ? subjectOf(change, comparison) : `${change.table}.${change.column}`;
+    const subject = kind ? subjectOf(change) : `${change.table}.${change.column}`;
     const target = referencedTable(change.got);
     const which = rowName(change, comparison);
     if (target && referencedTable(change.wanted)) return [`${subject}${which}: refers to another row of ${target} than ${where}`];

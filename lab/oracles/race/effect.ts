@@ -1,4 +1,5 @@
 /** Describes in words the most harmful difference between a run's state and those of the serial orders. */
+import type { Answer } from '../../history/race';
 import { type Change, type CountChange, isValueChange, referencedTable, type ValueChange } from './changes';
 import { type Comparison, observedText, shownValue } from './differences';
 import { harmWeights } from './harm';
@@ -19,17 +20,38 @@ export interface SerialComparisons {
 
 const maxValueLength = 30;
 
+/** Returns e.g. "a call raises MatchError", or undefined if the call returned. */
+export function describeException(answer: Answer | undefined): string | undefined {
+  if (!answer || !('raised' in answer)) return undefined;
+  return `a call ${answer.raised === 'exit' || answer.raised === 'throw' ? `${answer.raised}s` : `raises ${answer.raised}`}`;
+}
+
+/** Names the worst difference, and an `exception` that no serial order has. The exception comes first, unless a row or value is wrong. */
+export function describeDamage(evidence: SerialComparisons, exception: string | undefined): { effect: string; briefEffect: string } {
+  const describe = (contrast: Contrast): string => {
+    const difference = describeWorstDifference(evidence, contrast);
+    if (!exception) return difference;
+    return evidence.weight < harmWeights.value ? `${exception}; ${difference}` : `${difference}; ${exception}`;
+  };
+  return { effect: describe((serial, verb) => `where ${serial} ${verb}`), briefEffect: describe(() => 'instead of') };
+}
+
+/** Returns the words between a wrong result and that of a serial order. */
+type Contrast = (serial: string, verb: 'creates' | 'leaves') => string;
+
 /** Returns the description, e.g. "two `orders` rows where any serial order creates one". */
-export function describeWorstDifference(evidence: SerialComparisons): string {
+function describeWorstDifference(evidence: SerialComparisons, contrast: Contrast): string {
   const [{ actual, expected, changes }] = evidence.comparisons;
   const [worst] = changes;
   const observesOther = observedText(actual) !== observedText(expected);
-  if (!worst || (observesOther && evidence.weight < harmWeights.value)) return describeObservedChange(evidence);
+  if (!worst || (observesOther && evidence.weight < harmWeights.value)) return describeObservedChange(evidence, contrast);
   const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
   const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
   const outside = describeExternalEffectChange(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);
   if (outside) return outside;
-  return isValueChange(worst) ? describeValueChange(worst, evidence, serial) : describeCountChange(worst, actual.before, serial);
+  return isValueChange(worst)
+    ? describeValueChange(worst, evidence, serial, contrast)
+    : describeCountChange(worst, actual.before, serial, contrast);
 }
 
 const numerals = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
@@ -38,11 +60,11 @@ const rowCountText = (count: number, table: string): string =>
   `${count === 0 ? 'no' : numeral(count)} \`${table}\` row${count > 1 ? 's' : ''}`;
 const isReadable = (text: string): boolean => text.length <= maxValueLength && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
 
-function describeCountChange({ table, got, wanted }: CountChange, before: Tables, serial: string): string {
+function describeCountChange({ table, got, wanted }: CountChange, before: Tables, serial: string, contrast: Contrast): string {
   const earlier = before[table]?.length ?? 0;
   if (Math.min(got, wanted) < earlier)
-    return `${rowCountText(got, table)} ${got > 1 ? 'are' : 'is'} left where ${serial} leaves ${numeral(wanted)}`;
-  return `${rowCountText(got - earlier, table)} where ${serial} creates ${numeral(wanted - earlier)}`;
+    return `${rowCountText(got, table)} ${got > 1 ? 'are' : 'is'} left ${contrast(serial, 'leaves')} ${numeral(wanted)}`;
+  return `${rowCountText(got - earlier, table)} ${contrast(serial, 'creates')} ${numeral(wanted - earlier)}`;
 }
 
 /** Whether this is a lost update: each call alone changes the value, and the result equals that of just one of them. */
@@ -54,6 +76,7 @@ function describeValueChange(
   change: ValueChange,
   { comparisons: [{ actual, expected, hide }], alone, keys }: SerialComparisons,
   serial: string,
+  contrast: Contrast,
 ): string {
   const { table, column, row } = change;
   const key = keys[table] ?? '';
@@ -73,7 +96,7 @@ function describeValueChange(
     const aheadIn = ({ tables }: Outcome) => (tables[table] ?? []).filter((other) => other[column] === futureTime).length;
     const [ahead, usuallyAhead] = [aheadIn(actual), aheadIn(expected)];
     if (ahead !== usuallyAhead)
-      return `${rowCountText(ahead, table)} with \`${column}\` in the future where ${serial} leaves ${numeral(usuallyAhead)}`;
+      return `${rowCountText(ahead, table)} with \`${column}\` in the future ${contrast(serial, 'leaves')} ${numeral(usuallyAhead)}`;
   }
 
   // Exact times are not compared, so say how many rows have none: that is how many tokens are not revoked.
@@ -84,7 +107,7 @@ function describeValueChange(
     unset !== usuallyUnset &&
     Math.max(unset, usuallyUnset) > 1
   )
-    return `${rowCountText(unset, table)} without \`${column}\` where ${serial} leaves ${numeral(usuallyUnset)}`;
+    return `${rowCountText(unset, table)} without \`${column}\` ${contrast(serial, 'leaves')} ${numeral(usuallyUnset)}`;
 
   const givenIt = ({ tables, before }: Outcome) =>
     (tables[table] ?? []).filter((other) => other[column] === change.got && valueIn(before, other) !== change.got).length;
@@ -95,10 +118,10 @@ function describeValueChange(
     return `one of two updates of ${name} is lost${areReadable ? ` (${got} instead of ${wanted})` : ''}`;
   if (!areReadable) return `${name} has another value than in ${serial}`;
   const from = earlier === undefined || earlier === change.got ? undefined : shown(earlier);
-  return `${name} ${from !== undefined && isReadable(from) ? `goes from ${from} to` : 'is'} ${got} where ${serial} leaves ${wanted}`;
+  return `${name} ${from !== undefined && isReadable(from) ? `goes from ${from} to` : 'is'} ${got} ${contrast(serial, 'leaves')} ${wanted}`;
 }
 
-function describeObservedChange({ comparisons, alone }: SerialComparisons): string {
+function describeObservedChange({ comparisons, alone }: SerialComparisons, contrast: Contrast): string {
   const [{ actual, expected, hide }] = comparisons;
   const [got, wanted] = [hide(observedText(actual)), hide(observedText(expected))];
   const areReadable = isReadable(got) && isReadable(wanted);
@@ -107,5 +130,5 @@ function describeObservedChange({ comparisons, alone }: SerialComparisons): stri
     return `one of two updates is lost${areReadable ? ` (\`observe\` returns ${got} instead of ${wanted})` : ''}`;
   if (!areReadable) return 'no serial order leaves what `observe` returns';
   const isAny = comparisons.every((other) => observedText(other.expected) === observedText(expected));
-  return `\`observe\` returns ${got} where ${isAny ? 'any' : 'a'} serial order leaves ${wanted}`;
+  return `\`observe\` returns ${got} ${contrast(isAny ? 'any serial order' : 'a serial order', 'leaves')} ${wanted}`;
 }

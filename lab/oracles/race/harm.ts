@@ -8,18 +8,20 @@ export const harmWeights = {
   answers: 1,
   raises: 2,
   cosmetic: 4,
-  hangs: 8,
-  mail: 16,
-  value: 32,
-  bothSucceed: 64,
+  /** A missing token, log entry or row that is created on first use. */
+  minorLoss: 8,
+  hangs: 16,
+  mail: 32,
+  value: 64,
+  bothSucceed: 128,
   /** A wrong number in a row that the calls create. */
-  newNumber: 128,
-  rows: 256,
-  amount: 512,
+  newNumber: 256,
+  rows: 512,
+  amount: 1024,
   /** A wrong row count that suggests a broken limit: in a serial order, the second call reads the table and does not write to it. */
-  limit: 1024,
-  lostAmount: 2048,
-  provider: 4096,
+  limit: 2048,
+  lostAmount: 4096,
+  provider: 8192,
 } as const;
 
 /** Whether a failure is so minor that the search should try more context switches, to look for a worse one. */
@@ -29,7 +31,7 @@ export const hasWrongAmount = (harm: number): boolean =>
   (harm & (harmWeights.newNumber | harmWeights.amount | harmWeights.lostAmount)) !== 0;
 
 /**
- * Combines the weights of a failure. `ofRows` are the weights of the row differences; `observesOther` is whether the result of `observe`
+ * Combines the weights of a failure. `ofRows` are the weights of the row differences and of an exception beside them; `observesOther` is whether the result of `observe`
  * differs.
  */
 export function harmOf(

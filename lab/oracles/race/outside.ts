@@ -3,10 +3,10 @@
  * pseudo-table, such as `mail:sent`.
  */
 
-import { multisetDifference } from '../../../core/text/collections';
+import { countsOf } from '../../../core/text/collections';
 import { effectKindOf, effectNoun } from '../../history/effects';
 import { type Change, isValueChange } from './changes';
-import type { Outcome } from './outcome';
+import type { Outcome, Row } from './outcome';
 import { secretPlaceholder } from './secrets';
 
 export const isOnlyMail = (changes: readonly Change[]): boolean =>
@@ -16,19 +16,24 @@ export const isOnlyMail = (changes: readonly Change[]): boolean =>
 export const maskKeyLikeWords = (text: string): string =>
   text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? secretPlaceholder : word));
 
-/** Returns the label for a difference in mails, jobs or external calls, e.g. `mails ("Welcome" to ann@example.com)`. */
-export function subjectOf(
-  change: Change,
+/** Returns the label for a difference in mails, jobs or external calls, e.g. `mails, to`. */
+export function subjectOf(change: Change): string {
+  const noun = effectNoun(change.table, 2).replaceAll('`', '');
+  return isValueChange(change) ? `${noun}, ${change.column}` : noun;
+}
+
+/** Counts the mails by subject and recipient. Returns the counts that differ, with labels such as `mails ("Welcome" to ann@example.com)`. */
+export function mailCountsOf(
+  table: string,
   { actual, expected, hide }: { actual: Outcome; expected: Outcome; hide(text: string): string },
-): string {
-  const { table } = change;
-  const noun = effectNoun(table, 2).replaceAll('`', '');
-  if (isValueChange(change)) return `${noun}, ${change.column}`;
-  const [got = [], wanted = []] = [actual.tables[table], expected.tables[table]];
-  const [mail] =
-    got.length > wanted.length ? multisetDifference(got, wanted, JSON.stringify) : multisetDifference(wanted, got, JSON.stringify);
-  if (effectKindOf(table) !== 'mail' || !mail) return noun;
-  return `${noun} (${maskKeyLikeWords(hide(mail.subject ?? '').replace(/\d{4,}/g, secretPlaceholder))} to ${hide(mail.to ?? '')})`;
+): readonly (readonly [label: string, got: number, wanted: number])[] {
+  const labelOf = ({ subject = '', to = '' }: Row) =>
+    `mails (${maskKeyLikeWords(hide(subject).replace(/\d{4,}/g, secretPlaceholder))} to ${hide(to)})`;
+  const countsIn = ({ tables }: Outcome) => countsOf((tables[table] ?? []).map(labelOf));
+  const [got, wanted] = [countsIn(actual), countsIn(expected)];
+  return [...new Set([...got.keys(), ...wanted.keys()])]
+    .map((label) => [label, got.get(label) ?? 0, wanted.get(label) ?? 0] as const)
+    .filter(([, mine, theirs]) => mine !== theirs);
 }
 
 /**

@@ -5,6 +5,7 @@ import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
 import { isOrderingColumn } from './harm';
 import { isLogTable } from './log';
+import { isCreatedOnFirstUse, isLostSignIn, isMinorLoss } from './minor-loss';
 import type { Damage, RetryFailure } from './retry';
 
 export type RetrySeverity = 'error' | 'warning' | 'info';
@@ -12,7 +13,7 @@ export type RetrySeverity = 'error' | 'warning' | 'info';
 export interface RatedDamage {
   readonly damage: Damage;
   readonly severity: RetrySeverity;
-  /** The severity as a number, slightly lower for mail. Of all the crashes of one call, the first with the highest weight is reported. */
+  /** The severity as a number, slightly lower for mail and minor losses. Of all the crashes of one call, the first with the highest weight is reported. */
   readonly weight: number;
   /**
    * Set if half-done work may still be finished later: names the column of an expiring lock, or the table that still holds a job or outbox
@@ -23,8 +24,6 @@ export interface RatedDamage {
 
 const severityRanks: Readonly<Record<RetrySeverity, number>> = { info: 1, warning: 2, error: 3 };
 
-/** Matches token and session tables. A missing row is harmless: it was never handed out, and signing in again creates another. */
-const sessionTablePattern = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
 const leaseColumnPattern = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
 /** Rates each damage of a run, and returns the worst. */
@@ -33,24 +32,29 @@ export function harmOfRetry(damaged: RetryFailure): RatedDamage {
   const harms = damaged.damages.map((damage): RatedDamage => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
-    // Rank mail below other damage of the same severity: a lost refund matters more than the mail about it.
-    const weight = severityRanks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
+    const weight = severityRanks[severity] - discountOf(damage, damaged);
     return { damage, severity, weight, ...(isResumed && { resumedBy }) };
   });
   // Break ties: for half-done work prefer a wrong value (an order left pending) to a missing row; for repeated work prefer an extra row.
   const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
-  const scoreOf = ({ weight, damage }: RatedDamage) => 4 * weight + Number(isTelling(damage));
+  const scoreOf = ({ weight, damage }: RatedDamage) => 8 * weight + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
+}
+
+/** Ranks damage of the same severity: a lost refund matters more than the mail about it, and that more than the token in the mail. */
+function discountOf({ table = '', changes }: Damage, { whole, expected }: RetryFailure): number {
+  if (effectKindOf(table)) return effectKindOf(table) === 'mail' ? 0.5 : 0;
+  return changes.length > 0 && changes.every((change) => isMinorLoss(change, whole, expected)) ? 0.75 : 0;
 }
 
 function severityOf({ fault, table, changes }: Damage, { run, actual, whole, expected, keys }: RetryFailure): RetrySeverity {
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
-  const isSignInLost = sessionTablePattern.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
+  const isRecreated = changes.every((change) => isLostSignIn(change) || isCreatedOnFirstUse(change, whole, expected));
   const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrderingColumn(table, change.column));
   const isSurplus = changes.every((change) => !isValueChange(change) && change.got > change.wanted);
   const isLog = isLogTable(table) || (isSurplus && isLogTable(table, { actual, serial: [expected], serialRuns: [whole], keys }));
-  if (kind === undefined) return isLog || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
+  if (kind === undefined) return isLog || isOnlyOrder || (fault === 'half-done' && isRecreated) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // A lost mail is only `info` if the call is not a job and its retry returns a validation error, presumably "already exists". The user

@@ -1,5 +1,6 @@
 /** Masks secrets in race output. The oracles compare the unmasked values. */
 import { mask } from '../../../core/text/mask';
+import { secretValues } from '../../../core/text/mask-values';
 import type { Run } from '../../history/race';
 
 export const secretPlaceholder = '***';
@@ -36,6 +37,8 @@ export function secretsOf(runs: readonly Run[]): readonly string[] {
 export function createSecretMasker(runs: readonly Run[]): (text: string) => string {
   let secrets: readonly string[] | undefined;
   return (text) => {
+    // A cell has no quotes, and `mask` would take an ordinary word for one of Netsplit's own.
+    if (secretValues().includes(text)) return secretPlaceholder;
     secrets ??= secretsOf(runs)
       .filter(({ length }) => length >= minSecretLength)
       .sort((x, y) => y.length - x.length);

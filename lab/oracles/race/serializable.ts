@@ -7,14 +7,14 @@ import type { History, Run, Side } from '../../history/race';
 import { isFailure, reportsRejection } from '../../history/result';
 import { changesOf, isValueChange, rowChangesIn } from './changes';
 import { type Comparison, differenceLines, observedText } from './differences';
-import { describeWorstDifference } from './effect';
+import { describeDamage, describeException } from './effect';
 import { harmOf, harmWeights } from './harm';
 import { haveSameResultTags, type Outcome, outcomeNormalizerOf, sides } from './outcome';
 import { isOnlyMail } from './outside';
 import { createSecretMasker } from './secrets';
 import { doubleSuccessOf } from './successes';
 import type { FailureKind, Verdict } from './verdict';
-import { createChangeWeigher } from './weigh';
+import { createChangeWeigher, type WeightedChange } from './weigh';
 
 const otherSide = { a: 'b', b: 'a' } as const;
 
@@ -42,6 +42,9 @@ export function serializable(history: History, run: Run): Verdict {
   const refusals = serial.map((outcome) => sides.flatMap((side) => (isRefused(outcome, side) ? [outcome.answers[side]] : [])));
   const succeeds = (side: Side) => isAsFirst(actual, side) && !isFailure(actual.classes[side]);
   const bothSucceed = sides.every(succeeds) && refusals.every(({ length }) => length > 0);
+  const isNewAnswer = (side: Side) => serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
+  const raises = (side: Side) => 'raised' in (run.answers[side] ?? {}) && isNewAnswer(side);
+  const [exception] = sides.filter(raises).flatMap((side) => describeException(run.answers[side]) ?? []);
 
   const fail = (kind: FailureKind): Verdict => {
     if (!outcomes.isStable) return { status: 'unknown', reason: 'the same serial order gave different outcomes' };
@@ -52,7 +55,7 @@ export function serializable(history: History, run: Run): Verdict {
       const changes = weighed.map(({ change }) => change);
       const harm = harmOf(
         kind,
-        weighed.map(({ weight }) => weight),
+        [...weighed.map(({ weight }) => weight), exception ? weightOfException(weighed) : 0],
         observedText(actual) !== observedText(expected),
         bothSucceed,
       );
@@ -84,9 +87,8 @@ export function serializable(history: History, run: Run): Verdict {
       ...(isLog && { isOnlyLog: true as const }),
       ...(isMail && { isOnlyMail: true as const }),
       ...(isSubject && { isOnlySubject: true as const }),
-      ...(kind === 'state' && {
-        effect: describeWorstDifference({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }),
-      }),
+      ...(kind === 'state' &&
+        describeDamage({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }, exception)),
       ...(worst?.weight === harmWeights.lostAmount && { lostIn: worst.change.table }),
       ...(kind === 'state' && observesSame && harmful.length === 0 && worst?.excuse && { excuse: worst.excuse }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => rowChangesIn(one, history)),
@@ -99,8 +101,6 @@ export function serializable(history: History, run: Run): Verdict {
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');
 
-  const isNewAnswer = (side: Side) => serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
-  const raises = (side: Side) => 'raised' in (run.answers[side] ?? {}) && isNewAnswer(side);
   const losers = sides.filter((side) => !isAsFirst(actual, side) && reportsRejection(actual.classes[side]));
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
@@ -125,6 +125,10 @@ export function serializable(history: History, run: Run): Verdict {
     ...(noted.length > 0 && { refusal: describeRefusal(noted, actual, [run, ...history.runs]) }),
   };
 }
+
+/** A call that raises before it has written all its rows counts as a wrong row count, however minor the missing rows are. */
+const weightOfException = (weighed: readonly WeightedChange[]): number =>
+  harmWeights.raises | (weighed.some(({ weight }) => weight === harmWeights.minorLoss) ? harmWeights.rows : 0);
 
 function describeRefusal(losers: readonly Side[], { answers }: Outcome, runs: readonly Run[]): string {
   const hide = createSecretMasker(runs);

@@ -17,6 +17,8 @@ export interface FailedVerdict {
   readonly harm: number;
   /** A phrase that describes the wrong state, for use in a message. */
   readonly effect?: string;
+  /** The same, for a list of failures. */
+  readonly briefEffect?: string;
   /** The affected table, if the worst difference is a lost update of an amount. */
   readonly lostIn?: string;
   /** Set if the state differs from a serial order's, but every difference is harmless. */

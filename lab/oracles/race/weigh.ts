@@ -7,6 +7,7 @@ import { type Change, isNumber, isValueChange, referencedTable, type ValueChange
 import { involvesTable } from './durable';
 import { harmWeights, isOrderingColumn } from './harm';
 import { isLogTable } from './log';
+import { isMinorLoss } from './minor-loss';
 import { haveSameResultTags, type Outcome, outcomeNormalizerOf, rowText, sides, type Tables } from './outcome';
 import { hasLimitCheck, holdsAmount, isRead, isReferredTo, rowsAddedTo, stepsOf, type TableUse } from './table-use';
 
@@ -65,6 +66,7 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
 function weightOf(change: Change, scene: WeighingContext): number {
   const effect = effectKindOf(change.table);
   if (effect === 'mail') return harmWeights.mail;
+  if (!effect && scene.serialRuns.some((run, at) => isMinorLoss(change, run, scene.serial[at] as Outcome))) return harmWeights.minorLoss;
   if (!isValueChange(change))
     return effect === 'provider' ? harmWeights.provider : hasLimitCheck(change.table, scene) ? harmWeights.limit : harmWeights.rows;
   if (!isNumber(change.got) || !isNumber(change.wanted)) return harmWeights.value;

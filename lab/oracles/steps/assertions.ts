@@ -4,6 +4,6 @@ import type { Symptom } from './symptom';
 
 export function failedAssertion({ failure, test, steps }: Trial): Symptom | undefined {
   if (!failure) return undefined;
-  const text = `The test fails at ${test.path}:${failure.line ?? test.line}: ${failure.message}`;
+  const text = `The test fails at ${test.path}:${failure.line ?? steps.at(-1)?.place?.line ?? test.line}: ${failure.message}`;
   return { oracle: 'test', text, after: steps.length - 1 };
 }

@@ -1,4 +1,5 @@
 /** The misbehaviour that an oracle detects in a trial. Types only. */
+import type { Trial } from '../../history/steps';
 
 export interface Symptom {
   readonly oracle: 'test' | 'repeated-read';
@@ -8,4 +9,9 @@ export interface Symptom {
   readonly after: number;
   /** For a repeated read: the index of its step, and the differing part of each node's result. */
   readonly repeated?: { readonly read: number; readonly a: string; readonly b: string };
+}
+
+export interface Failed {
+  readonly trial: Trial;
+  readonly symptom: Symptom;
 }

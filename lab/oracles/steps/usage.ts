@@ -8,6 +8,8 @@ export interface Access extends StoreAccess {
   readonly store: string;
   readonly step: Step;
   readonly index: number;
+  /** The access's index among those of its step. */
+  readonly order: number;
   /**
    * Whether this write looks like a cache fill: earlier in the step, a lookup in this store missed, and then a database, mock or
    * cluster-wide store was used.
@@ -35,6 +37,8 @@ export class StoreUsage {
   readonly #memos = new Set<string>();
   readonly #caches = new Set<string>();
   readonly #served = new Set<string>();
+  /** The stores that some test reads. */
+  readonly #read: ReadonlySet<string | null>;
 
   constructor(
     runs: readonly TestRun[],
@@ -42,6 +46,9 @@ export class StoreUsage {
     readonly hasWeb: boolean,
   ) {
     this.stores = new Map(stores.map((store) => [store.name, store]));
+    this.#read = new Set(
+      runs.flatMap(({ steps }) => steps.flatMap(({ touches }) => touches.flatMap(({ store, does }) => (does === 'write' ? [] : store)))),
+    );
     const guards = new Set(runs.flatMap((run) => this.accessesIn(run).filter((access) => isGuard(access, run.steps))).map(siteOf));
     for (const run of runs) {
       const accesses = this.accessesIn(run);
@@ -62,26 +69,44 @@ export class StoreUsage {
    * cache fills are recognised by source line, and all writes to a server share a few lines.
    */
   #holdsData({ store }: Pick<Access, 'store'>): boolean {
-    return !isOneOf(this.stores.get(store)?.kind, 'process', 'registry', 'cluster');
+    return !isOneOf(this.stores.get(store)?.kind, 'process', 'registry', 'children', 'cluster');
   }
 
   accessesIn({ steps }: Pick<TestRun, 'steps'>): readonly Access[] {
     return steps.flatMap((step, index) => {
       const stages = new Map<string, 'missed' | 'loaded'>();
-      return step.touches.flatMap((touch): Access[] => {
+      return step.touches.flatMap((touch, order): Access[] => {
         const { store, does } = touch;
         if (store === null) {
           if (does === 'write') stages.clear();
           for (const name of stages.keys()) stages.set(name, 'loaded');
           return [];
         }
-        if (this.stores.get(store)?.kind === 'cluster') for (const name of stages.keys()) if (name !== store) stages.set(name, 'loaded');
+        const kind = this.stores.get(store)?.kind;
+        // Most supervisors only keep their children alive. They hold state if something lists the children.
+        if (touch.asks || (kind === 'children' && !this.#read.has(store))) return [];
+        if (kind === 'cluster') for (const name of stages.keys()) if (name !== store) stages.set(name, 'loaded');
         const loads = does === 'write' && stages.get(store) === 'loaded';
         if (does === 'miss') stages.set(store, stages.get(store) ?? 'missed');
         else if (!(loads && this.#holdsData({ store }))) stages.delete(store);
-        return [{ ...touch, store, step, index, loads }];
+        return [{ ...touch, store, step, index, order, loads }];
       });
     });
+  }
+
+  /**
+   * Returns a test of whether a read is one node's part of a cluster-wide lookup or listing. One read that goes on to ask the other nodes
+   * tells it for its line, since other processes may come between the two, and a long step loses their order.
+   */
+  clusterWideReadsIn(...runs: readonly Pick<TestRun, 'steps'>[]): (read: Access) => boolean {
+    const sites = new Set(runs.flatMap((run) => this.accessesIn(run).filter((access) => this.#asksOthersNext(access))).map(siteOf));
+    return (read) => read.does !== 'write' && (sites.has(siteOf(read)) || isAskedOfBothNodes(read));
+  }
+
+  #asksOthersNext({ store, does, step, order, place, node }: Access): boolean {
+    if (does === 'write') return false;
+    const next = step.touches.slice(order + 1).find((touch) => touch.store !== store && touch.node === node);
+    return isOneOf(this.stores.get(store)?.kind, 'registry', 'children') && next?.asks === true && next.place?.path === place?.path;
   }
 
   isCache(store: string): boolean {
@@ -111,6 +136,11 @@ export class StoreUsage {
     return this.#served.has(write.store) || !(isDirectStoreCall(write) && isDirectStoreCall(read)) ? 'warning' : 'info';
   }
 }
+
+/** Whether the read's file has called the other nodes, as with `GenServer.multi_call/2`, and the step runs the read on both. */
+const isAskedOfBothNodes = (read: Access): boolean =>
+  read.step.touches.slice(0, read.order).some(({ asks, place }) => asks && place?.path === read.place?.path) &&
+  read.step.touches.some((touch) => touch.node !== read.node && siteOf(touch) === siteOf(read));
 
 /** Whether the write is memoization: the step missed, and the next identical step gets the same result by only reading the store. */
 function isMemo({ store, step, index }: Access, steps: readonly Step[]): boolean {

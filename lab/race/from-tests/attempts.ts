@@ -1,11 +1,13 @@
 /** Decides what follows a recording in which the tests fail: a second one with the ids of a new database, or an error. */
+
 import path from 'node:path';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
-import { excerpt, LabError } from '../../error';
+import type { LabError } from '../../error';
 import { idRange } from '../../history/ids';
 import type { Place } from '../../history/place';
 import type { Lab } from '../../lab';
-import { explainFailures, runControl } from '../control-suite';
+import type { Progress } from '../../nodes/run';
+import { failedSuiteError, runControl } from '../control-suite';
 import { Recording } from './recording';
 
 export interface FailedTest extends Place {
@@ -27,12 +29,12 @@ const toleratedFailures = (tests: number) => (tests > 100 ? tests / 10 : 0);
 
 const differences = `wraps the application's functions, reads the tables before each call, and starts the ids of a test's rows above ${idRange.first.toLocaleString('en-US')}`;
 
-/** Returns the better recording. `explain` says why its tests failed, and may run them again to find out. */
+/** Returns the better recording. `explain` returns the error for a `problem` with why its tests failed, and may run them again to find out. */
 export async function recordWithFallback<Result>(
   lab: Lab,
-  progress: (message: string) => void,
+  progress: Progress,
   record: (recording: Recording, files?: readonly string[]) => Promise<Attempt<Result>>,
-): Promise<{ recording: Recording; result: Result; explain(): Promise<string> }> {
+): Promise<{ recording: Recording; result: Result; explain(problem: string): Promise<LabError> }> {
   const attempt = async (hasSmallIds: boolean, files?: readonly string[]) => {
     const recording = new Recording(path.join(lab.directory, hasSmallIds ? 'second-recording' : 'recording'), hasSmallIds);
     const ran = await record(recording, files);
@@ -50,9 +52,10 @@ export async function recordWithFallback<Result>(
     if (second.writingCalls > best.writingCalls) best = second;
   }
   const { recording, result, output } = best;
-  const explain = async () => explainFailures(best.failures, control ?? (await runControl(lab, files, progress)), differences);
-  if (!result) throw new LabError(`mix test stopped before the end of the tests. ${await explain()}${excerpt(output)}`);
-  if (best.failures > (control?.failures ?? 0)) progress(describeFailedTests(best.failures, best.failed));
+  const explain = async (problem: string) =>
+    failedSuiteError(problem, output, best.failures, control ?? (await runControl(lab, files, progress)), differences);
+  if (!result) throw await explain('mix test stopped before the end of the tests.');
+  if (best.failures > (control?.failures ?? 0)) progress(describeFailedTests(best.failures, best.failed), 'notice');
   return { recording, result, explain };
 }
 

@@ -1,6 +1,8 @@
 /** `netsplit race --from-tests`: records the project's tests under `mix test`, and makes scenarios of their calls. Start here. */
+
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { isFor, option, options } from '../../../core/lab/advice';
 import { countWithNoun } from '../../../core/text/words';
 import type { Columns, Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
@@ -23,6 +25,8 @@ import { chooseRequests } from './requests';
 import { withoutRoutineWrites } from './routine-writes';
 import { planOf, type RecordingReport } from './scenarios';
 import { isStoredAsText, setupSource, withMovedTimes } from './setup-source';
+
+const cacheRace = { call: ['Cache.put(:key, 1)', 'Cache.delete(:key)'], observe: 'Cache.get(:key)' };
 
 const startRecording = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
   'Netsplit.Record',
@@ -49,7 +53,7 @@ export function planFromTests(
   const files = testFiles.map((argument) => resolveTestFile(argument, cwd));
   const plan: Planner = async ({ lab, warmUp, progress, status }) => {
     const { root, mixEnv } = lab.project;
-    if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
+    if (mixEnv !== 'test') throw new LabError(`${option('from-tests')} runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
     const args = files.map((file) => path.relative(root, file) || '.');
     let narrowed: ChangeSelection | undefined;
     const warned = findWarned();
@@ -77,9 +81,7 @@ export function planFromTests(
       `Recorded ${selection.tests} ${selection.tests === 1 ? 'test' : 'tests'} in ${((performance.now() - began) / 1000).toFixed(1)} s`,
     );
     if (selection.writingCalls === 0 && selection.failedTests > 0 && found.writes.every(({ reason }) => reason === 'fixture'))
-      throw new LabError(
-        `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. ${await attempt.explain()}${excerpt(output)}`,
-      );
+      throw await attempt.explain(`no test calls a function of the application that changes rows, and ${selection.failedTests} failed.`);
     status?.('Choosing the calls to race');
     const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
       recordedState(call, rows, recording, database.initial, columns);
@@ -101,19 +103,19 @@ export function resolveTestFile(argument: string, cwd: string): string {
   const [name = '', ...lines] = argument.split(/:(?=\d+(?::|$))/);
   const file = path.resolve(cwd, name);
   if (!existsSync(file)) throw new LabError(`\`${name}\`: does not exist.`);
-  if (name.endsWith('.race.exs')) throw new LabError(`\`${name}\` is a race file. Run it without --from-tests.`);
+  if (name.endsWith('.race.exs')) throw new LabError(`\`${name}\` is a race file. Run it without ${option('from-tests')}.`);
   return [realpathSync.native(file), ...lines].join(':');
 }
 
 function recordableDatabase({ database }: Lab): Database {
   if (!database)
     throw new LabError(
-      '--from-tests replays calls from the rows that a test had, and this project has no Ecto Repo. For state in memory, name the calls and ' +
-        "what to compare: netsplit race --call 'Cache.put(:key, 1)' --call 'Cache.delete(:key)' --observe 'Cache.get(:key)'.",
+      `${option('from-tests')} replays calls from the rows that a test had, and this project has no Ecto Repo. For state in memory, name the calls and ` +
+        `what to compare${isFor('editor') ? ' in a race file' : `: ${isFor('terminal') ? 'netsplit race ' : ''}${options(cacheRace)}`}.`,
     );
   if (Object.values(database.initial).join().length > maxSnapshotBytes)
     throw new LabError(
-      `the migrations insert more than ${maxSnapshotBytes / 1e6} MB of rows, too many to save before each call. Insert fewer in the test environment, or use --call.`,
+      `the migrations insert more than ${maxSnapshotBytes / 1e6} MB of rows, too many to save before each call. Insert fewer in the test environment, or use ${option('call')}.`,
     );
   return database;
 }

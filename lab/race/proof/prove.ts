@@ -65,7 +65,7 @@ async function proveSet<Target extends ProofTarget>(
   waiting.splice(0, taken.length);
   const drafted = set.drafts.map(({ attempt }) => attempt);
   if (await set.prove()) return;
-  state.progress?.('The edits fail a check together, so each is checked by itself.');
+  state.progress?.('The edits fail a check together, so each is checked by itself.', 'notice');
   // A faulty draft may have caused the rejections that came after it.
   for (const attempt of taken) {
     attempt.isDone = false;

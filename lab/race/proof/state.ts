@@ -1,5 +1,7 @@
 /** What the stages of a proof share. Types only. */
+
 import type { LabError } from '../../error';
+import type { Progress } from '../../nodes/run';
 import type { Edit, Fix, RejectedEdit, TransactionScope, WithheldEdit } from './edit';
 import type { EditReach, EditTestRunner } from './tests';
 import type { Workbench } from './workbench';
@@ -50,7 +52,7 @@ export interface ProofOptions {
   readonly signal?: AbortSignal | undefined;
   /** A `performance.now()` timestamp. */
   readonly deadline: number;
-  readonly progress?: ((message: string) => void) | undefined;
+  readonly progress?: Progress | undefined;
 }
 
 /** The progress of one target. */

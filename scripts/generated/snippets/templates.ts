@@ -83,14 +83,8 @@ function includedTemplates(file: string, text: string): ReadonlySet<string> {
 export function templateSetup(root: string, file: string): SnippetSetup {
   const text = readTemplate(root, file);
   const module = includedTemplates(file, text).size === 1 ? moduleOf(text) : undefined;
-  const users = Object.entries(recipes).flatMap(([option, byKey]) =>
-    Object.entries(byKey)
-      .reverse()
-      .flatMap(([key, recipe]) =>
-        typeof recipe !== 'string' && usesTemplate(recipe, text) ? [{ option, key, size: recipe.children?.length ?? 0 }] : [],
-      ),
-  );
-  const [user] = users.filter(({ option }) => option === path.dirname(file)).sort((a, b) => a.size - b.size);
+  const own = usersOf(text).filter(({ option }) => option === path.dirname(file));
+  const [user] = own.sort((a, b) => (a.recipe.children?.length ?? 0) - (b.recipe.children?.length ?? 0));
   return { ...(user && { recipe: [user.option, user.key] }), ...(module !== undefined && module !== 'MyApp.Thing' && { module }) };
 }
 
@@ -125,14 +119,18 @@ function usesTemplate(recipe: Recipe, text: string): boolean {
   return recipe.pieces.some(([, template]) => template === text);
 }
 
-/** Returns the most general recipe that uses this template, preferring the option that the template's folder is named after. */
-function recipeOf(file: string, text: string): Recipe | undefined {
-  const options = Object.entries(recipes);
-  return [...options.filter(([option]) => option === path.dirname(file)), ...options]
-    .flatMap(([, byKind]) => Object.values(byKind).reverse())
-    .filter((recipe) => typeof recipe !== 'string')
-    .find((recipe) => usesTemplate(recipe, text));
+/** The recipes that use a template. Of each option, the most general one comes first. */
+function usersOf(text: string): readonly { readonly option: string; readonly key: string; readonly recipe: Recipe }[] {
+  return Object.entries(recipes).flatMap(([option, byKey]) =>
+    Object.entries(byKey)
+      .reverse()
+      .flatMap(([key, recipe]) => (typeof recipe !== 'string' && usesTemplate(recipe, text) ? { option, key, recipe } : [])),
+  );
 }
+
+/** Prefers the option that the template's folder is named after. */
+const recipeOf = (file: string, text: string): Recipe | undefined =>
+  (usersOf(text).find(({ option }) => option === path.dirname(file)) ?? usersOf(text)[0])?.recipe;
 
 /** Derives a snippet prefix from a path, dropping a repeated last word: `postgres-lock/lock.ex` gives `postgres-lock`. */
 function prefixOf(file: string): string {

@@ -155,7 +155,10 @@ function explainAction(finding: LintFinding): Action {
 const labActions = {
   reproduce: { titleOf: () => 'Write a race file for this', draftOf: draftRaceFile },
   // The client runs a drill only if nothing is left to fill in.
-  drill: { titleOf: ({ text }: LabFile) => (hasTodo(text) ? 'Write a drill for this' : 'Run this on real nodes'), draftOf: draftDrillFile },
+  drill: {
+    titleOf: ({ text }: LabFile) => (hasTodo(text) ? 'Write a drill for this' : 'Run this on real nodes (saves a drill)'),
+    draftOf: draftDrillFile,
+  },
 };
 
 /** Returns one action per distinct race or drill file. If there are several drills, each title includes its rule. */

@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../../core/text/words';
 import { configurationEdits } from '../../../core/workspace/configuration-edit';
 import { configurationName } from '../../../core/workspace/configurations';
 import type { LintedFile } from '../../../core/workspace/linting';
-import { placeIn } from '../../../core/workspace/places';
+import { folderOf, nameOf, placeIn } from '../../../core/workspace/places';
 import { type ConfigurationChange, configureCommand } from '../../../core/workspace/protocol';
 import { rulesBehind } from '../../../core/workspace/same-defect';
 import type { FileSettings } from '../../../core/workspace/workspace';
@@ -21,7 +21,10 @@ export function declareCluster(findings: readonly LintFinding[], settings: FileS
   if (lowered.length === 0 || settings.root === undefined) return undefined;
   const severity = lowered.some(({ loweredFrom }) => loweredFrom === 'error') ? 'an error' : 'a warning';
   const effect = commandOrEditFor({ cluster: true }, settings, support);
-  const title = effect ? `Declare a cluster to make this ${severity}` : `Declare a cluster: set "cluster": true in ${configurationName}`;
+  const scope = widerScopeOf(settings);
+  const title = effect
+    ? `Declare a cluster ${scope ? `for ${scope} ` : ''}to make this ${severity}`
+    : `Declare a cluster: set "cluster": true in ${configurationName}`;
   return { title, kind: 'fix', findings: lowered, ...effect };
 }
 
@@ -29,8 +32,23 @@ export function disableForProject(findings: readonly LintFinding[], linted: Lint
   return [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()].flatMap((finding): readonly Action[] => {
     const ids = rulesBehind(finding, linted);
     const effect = commandOrEditFor({ disable: ids }, linted.settings, support);
-    return effect ? [{ title: `Disable ${joinWithAnd(ids)} for this project`, kind: 'fix', findings: [finding], ...effect }] : [];
+    return effect
+      ? [
+          {
+            title: `Disable ${joinWithAnd(ids)} for ${widerScopeOf(linted.settings) ?? 'this project'}`,
+            kind: 'fix',
+            findings: [finding],
+            ...effect,
+          },
+        ]
+      : [];
   });
+}
+
+/** Names the folder of a configuration that is not the project's own, since other projects may share it. */
+function widerScopeOf({ root, configuration }: FileSettings): string | undefined {
+  const folder = configuration && folderOf(configuration.file);
+  return folder === undefined || folder === root ? undefined : `the whole folder ${nameOf(folder)}`;
 }
 
 /**

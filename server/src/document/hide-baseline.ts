@@ -1,6 +1,6 @@
 /** Hides the baseline's findings from diagnostics, hovers and code actions. Reviews and investigations still include them. */
 import type { LintFinding } from '../../../core/lint/linter';
-import { matchBaseline } from '../../../core/workspace/baseline';
+import { createIdenticalLinesNote, matchBaseline } from '../../../core/workspace/baseline';
 import type { LintedFile } from '../../../core/workspace/linting';
 
 export interface ShownFile extends LintedFile {
@@ -14,7 +14,7 @@ export function hideBaseline(linted: LintedFile): ShownFile {
   const baseline = settings.configuration?.baseline;
   if (!baseline || 'problem' in baseline) return linted;
   const known = matchBaseline(baseline, settings.file, text, result.findings);
-  const findings = result.findings.filter((finding) => !known.has(finding));
+  const findings = result.findings.filter((finding) => !known.has(finding)).map(createIdenticalLinesNote(known, text, result.findings));
   const inBaseline = result.findings.filter((finding) => known.has(finding));
   return { ...linted, inBaseline, result: { ...result, findings, suppressed: [...result.suppressed, ...inBaseline] } };
 }

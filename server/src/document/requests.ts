@@ -144,10 +144,10 @@ export function createDocumentHandlers({
     return { ...linter, hidesBaseline: true, lint: (text, expandFor) => hideBaseline(linter.lint(text, expandFor)) };
   }
 
-  async function openLinted(uri: string, includeBaseline = false) {
+  async function openLinted(uri: string, { includeBaseline = false, waitsForProject = false }: BaselineParams = {}) {
     const document = documents.get(uri);
     if (!document || !isLintableDocument(document)) return undefined;
-    const linter = await linterAt(uri, false, includeBaseline);
+    const linter = await linterAt(uri, waitsForProject, includeBaseline);
     if (!linter) return undefined;
     const { linted } = lintOnce(document, linter);
     return { version: document.version, linter, linted, lines: linesOf(linted) };
@@ -223,11 +223,11 @@ export function createDocumentHandlers({
     toDiagnostics,
 
     async codeActions(params, token, isRetry) {
-      const { range, context, includeBaseline } = params;
+      const { range, context } = params;
       const { uri } = params.textDocument;
       // Each move of the caret cancels a request. Preparing its edits would delay the one that the user waits for.
       if (token.isCancellationRequested) return [];
-      const opened = support.codeActionLiterals ? await openLinted(uri, includeBaseline) : undefined;
+      const opened = support.codeActionLiterals ? await openLinted(uri, params) : undefined;
       if (!opened) return [];
       const { version, linter, lines } = opened;
       const start = convert.toOffset(lines, range.start);

@@ -119,7 +119,13 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
     ...(diagnostics.length > 0 && { diagnostics }),
     ...(action.preferred && { isPreferred: true }),
     ...(action.command ? { command: toCommand(action.title, action.command) } : { edit }),
-    ...(action.caveat && { command: { title: action.title, command: caveatCommand, arguments: [plainText(action.caveat)] } }),
+    ...(action.caveat && {
+      command: {
+        title: action.title,
+        command: caveatCommand,
+        arguments: [plainText(action.caveat), ...(action.needsDiscovery ? [{ needsDiscovery: true }] : [])],
+      },
+    }),
   };
 }
 

@@ -4,6 +4,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { type FileSystem, maxFileSize, textOf } from '../../../core/workspace/files';
+import { pathWithin } from '../../../core/workspace/places';
 import { normalizedPathOf } from '../protocol/uris';
 import { clientFiles, noFiles } from './client-files';
 
@@ -12,6 +13,8 @@ export interface OverlayFileSystem extends FileSystem {
   document(place: string): TextDocument | undefined;
   /** Whether a document has the text of its stored file. Editors change mixed line ends. */
   isAsStored(document: TextDocument): Promise<boolean>;
+  /** Makes the documents at or below `place` count as missing, until they change or their file is back. An editor can keep them open. */
+  deleted(place: string): void;
   /** Lets other messages be handled, as file access does. For long work that reads no files. */
   yieldIfDue(): Promise<void>;
 }
@@ -40,6 +43,9 @@ export function createOverlayFileSystem({ connection, documents, disk, hasClient
   documents.onDidClose(({ document: { uri } }) => uris.delete(normalizedPathOf(URI.parse(uri))));
   const document = (place: string): TextDocument | undefined => documents.get(uris.get(place) ?? '');
 
+  /** The version that each document had when its file was deleted. */
+  const deletedAt = new WeakMap<TextDocument, number>();
+
   let last = Date.now();
   const yieldIfDue = async (): Promise<void> => {
     if (Date.now() - last < yieldIntervalMs) return;
@@ -54,6 +60,12 @@ export function createOverlayFileSystem({ connection, documents, disk, hasClient
       const stored = await textOf(hostOf(file), file);
       return stored?.replace(/\r\n?/g, '\n') === document.getText().replace(/\r\n?/g, '\n');
     },
+    deleted(place) {
+      for (const [file, uri] of uris) {
+        const open = pathWithin(place, file) === undefined ? undefined : documents.get(uri);
+        if (open) deletedAt.set(open, open.version);
+      }
+    },
     yieldIfDue,
     ignoresCase: disk?.ignoresCase ?? false,
     async list(directory) {
@@ -62,8 +74,10 @@ export function createOverlayFileSystem({ connection, documents, disk, hasClient
     },
     async read(file) {
       // Read the document before any `await`, during which it could change.
-      const text = document(file)?.getText();
-      if (text !== undefined) return isTooLarge(text) ? { kind: 'not text', reason: 'too large' } : { kind: 'text', text };
+      const open = document(file);
+      const text = open?.getText();
+      const isGone = open && deletedAt.get(open) === open.version && !(await hostOf(file).stat(file));
+      if (text !== undefined && !isGone) return isTooLarge(text) ? { kind: 'not text', reason: 'too large' } : { kind: 'text', text };
       await yieldIfDue();
       return hostOf(file).read(file);
     },

@@ -122,11 +122,26 @@ step('a saved decision is opened again, with the option that was picked', async 
   await designPage().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
 });
 
-step('the page that was opened from a decision replaces it without asking', async () => {
+step('the page that was opened from a decision replaces it without asking, unless it has changed', async () => {
   await answerDisks('No');
   await designPage().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
   await waitForFileText('project-learnings.md', '"disks":false');
+  const save = async () => {
+    await designPage().getByRole('button', { name: 'Save the decision' }).click();
+    await workbench.pick('project-learnings.md');
+  };
+  const earlier = await waitForFileText('project-learnings.md', '"disks":false');
+  await answerDisks('Yes');
+  await workbench.run('Notifications: Clear All Notifications');
+  await save();
+  await waitForFileText('project-learnings.md', '"disks":true');
+  // VS Code misses a change on disk during its own save.
+  await workbench.untilNotified('Updated “');
+  writeFileSync(path.join(folder, 'project-learnings.md'), earlier);
+  const question = workbench.page.getByRole('dialog').filter({ hasText: 'has changed since this page' });
+  await save();
+  await question.getByRole('button', { name: 'Cancel' }).click();
   await workbench.run('View: Close All Editors');
 });
 

@@ -39,7 +39,7 @@ const step = story('drill', {
 
 const heading = () => shown().getByRole('heading', { level: 1, name: /^Two leaders: \w and \w$/ });
 
-step('Run this on real nodes writes a second drill file, and runs nothing before the confirmation', async () => {
+step('Run this on real nodes writes and runs nothing before the confirmation', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
   await expand('election_leader.drill.exs');
@@ -50,7 +50,7 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
   await workbench.line('if leader_dead?(state)').getByText('leader_dead?').click();
   await workbench.quickFix('Run this on real nodes');
   for (const text of [folder, 'MIX_ENV=dev', 'Services on this machine are blocked']) await dialog().getByText(text).waitFor();
-  await workbench.line('at_most_one "leader", Election.leader?()').waitFor();
+  assert.equal(existsSync(path.join(folder, drillFile.replace('.drill', '_2.drill'))), false);
   await workbench.picture('drill-confirmation');
   assert.equal(readFileSync(path.join(folder, drillFile), 'utf8'), existingDrill);
   assert.equal(existsSync(loadMarkerFile), false);
@@ -58,6 +58,7 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
 
 step('a drill that finds two leaders fails its test, adds a diagnostic, and shows a page that the light bulb reopens', async () => {
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await workbench.line('at_most_one "leader", Election.leader?()').waitFor();
   await shown()
     .getByRole('log')
     .getByText(/failed.*Two leaders/)
@@ -73,7 +74,7 @@ step('a drill that finds two leaders fails its test, adds a diagnostic, and show
   await workbench.run('View: Focus Problems');
   await problem('cut off').first().waitFor();
   await problem('netsplit drill').click();
-  await workbench.underlined('error').click({ force: true });
+  await workbench.caretAt(workbench.underlined('error'));
   await workbench.picture('drill-squiggle');
   await workbench.quickFix('Show the result of this drill');
   await heading().waitFor();

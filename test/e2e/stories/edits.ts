@@ -68,11 +68,13 @@ const unsavedBadge = (): Locator => workbench.page.locator('.activitybar .badge[
 async function untilSaved(project: string, expected: Texts): Promise<void> {
   const read = (): Texts => textsIn(path.join(folder, project), expected);
   const signal = AbortSignal.timeout(120_000);
-  while (!isDeepStrictEqual(read(), expected) && !signal.aborted) {
+  let texts = read();
+  while (!isDeepStrictEqual(texts, expected) && !signal.aborted) {
     await workbench.page.keyboard.press('Control+Alt+F11');
     await delay(200);
+    texts = read();
   }
-  for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
+  for (const [file, text] of Object.entries(texts)) assert.equal(text, expected[file]);
   // Wait for the save to end: an undo during it would not reach the disk. The badge also counts unsaved files without a tab.
   await unsavedBadge().waitFor({ state: 'hidden' });
 }

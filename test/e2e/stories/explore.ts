@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../support/lab';
 import { designPage as shown } from '../design-window';
-import { closeDrillPage, dialog, expand, labTimeout, row, runItem } from '../testing-view';
+import { cancelButton, closeDrillPage, dialog, expand, labTimeout, row, runItem, untilRunEnds } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
 const poll = (name: string, more = '') => ({
@@ -62,7 +62,6 @@ async function setScenario(scenario: string): Promise<void> {
 
 const answer = (name: string) => dialog().getByRole('button', { name, exact: true }).click(labTimeout);
 const button = (name: string) => shown().getByRole('button', { name });
-const progress = () => workbench.page.locator('.statusbar').getByText(/Drills: /);
 
 step('a drill with nothing to check is marked skipped, and ignores drill files and --explore in the settings', async () => {
   await setScenario('rolling');
@@ -99,7 +98,7 @@ step('a confirmed exploration reports state lost in a restart', async () => {
   await workbench.picture('explore-failure');
 });
 
-step('Verify my fix offers to save the explored calls as a drill file, and then asks before it runs them', async () => {
+step('Verify my fix offers to save the explored calls as a drill file, and writes it only once the run is confirmed', async () => {
   const file = 'test/netsplit/explored.drill.exs';
   await button('Verify my fix').click();
   await dialog().getByText(file).waitFor();
@@ -107,6 +106,16 @@ step('Verify my fix offers to save the explored calls as a drill file, and then 
   await dialog().getByText('your drills, the default scenarios and mix test').waitFor();
   await workbench.picture('verify-confirmation');
   await answer('Cancel');
+  await button('Verify my fix').click();
+  await dialog().getByText(file).waitFor();
+  assert.equal(existsSync(path.join(folder, file)), false);
+  await dialog().getByRole('button', { name: 'Save and Verify' }).click();
+  await dialog().getByText('your drills, the default scenarios and mix test').waitFor();
+  await answer('Run');
+  await shown()
+    .getByRole('status')
+    .getByText(/Could not verify.*git/s)
+    .waitFor(labTimeout);
   assert.match(readFileSync(path.join(folder, file), 'utf8'), /Poll\.vote/);
   await row('explored.drill.exs').waitFor();
   await workbench.page.getByRole('tab', { name: /^explored/ }).click({ button: 'middle' });
@@ -122,12 +131,14 @@ step('a second exploration skips the function list, shows progress, and cancels 
   await setScenario('cut');
   await runItem('Explore the application');
   await answer('Run');
-  await progress()
-    .filter({ hasText: /Scenario \d+ of \d+/ })
+  await workbench.page
+    .locator('.statusbar')
+    .getByText(/Drills: .*Scenario \d+ of \d+/)
     .waitFor(labTimeout);
+  await cancelButton().waitFor();
   await workbench.picture('drill-progress');
   await workbench.run('Test: Cancel Test Run');
-  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  await untilRunEnds();
   await row('Explore the application').locator('.codicon-testing-skipped-icon').waitFor();
   assert.equal(await workbench.messages().filter({ hasText: 'could not run' }).count(), 0);
   assert.equal(await workbench.page.getByRole('tab', { name: /^Drill/ }).count(), 0);
@@ -137,7 +148,7 @@ step('rerunning a drill removes “survived” from its label', async () => {
   await runItem('Drill the application');
   await row('survived').waitFor({ state: 'hidden' });
   await workbench.run('Test: Cancel Test Run');
-  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  await untilRunEnds();
 });
 
 step('the palette command runs the drill file, and its progress page can cancel the run', async () => {
@@ -148,7 +159,7 @@ step('the palette command runs the drill file, and its progress page can cancel 
   await workbench.picture('drill-running');
   await button('Cancel').click();
   await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor({ ...labTimeout, state: 'hidden' });
-  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  await untilRunEnds();
 });
 
 step('a deploy drill starts from the picked tag, and asks to confirm only the new function', async () => {
@@ -202,20 +213,23 @@ step('the buttons after a blocked connection add the host to a setting, and run 
     await workbench.picture('blocked-host-confirmation');
     await answer('Run');
     await row('synced').locator('.codicon-testing-passed-icon').waitFor(labTimeout);
-    await progress().waitFor({ ...labTimeout, state: 'hidden' });
+    await untilRunEnds();
     assert.deepEqual(JSON.parse(readFileSync(path.join(folder, '.vscode/settings.json'), 'utf8'))[setting], [host]);
     assert.equal(connections > 0, choice === 'Allow');
   }
   store.close();
 });
 
-step('after a blocked program, Cancel allows nothing, and Run adds the program to a setting', async () => {
+step('after a blocked program, the page offers to allow it: Cancel allows nothing, and Run adds the program to a setting', async () => {
   const mark = path.join(temporaryDirectory(), 'mark');
   const allowed = () => JSON.parse(readFileSync(path.join(folder, '.vscode/settings.json'), 'utf8'))['netsplit.lab.allowPrograms'];
   writeProject(poll('{:global, {:poll, id}}', `def sync, do: elem(System.cmd("touch", ["${mark}"]), 1)`), folder);
   const blockAndAllow = async () => {
     await workbench.messages().getByText('The lab blocked the start of touch (from lib/poll.ex:8)').waitFor(labTimeout);
-    await workbench.page.getByRole('button', { name: 'Allow and Run Again' }).click();
+    await workbench.run('Notifications: Clear All Notifications');
+    await shown().getByRole('button', { name: 'Allow and Run Again' }).waitFor();
+    await workbench.picture('drill-blocked');
+    await shown().getByRole('button', { name: 'Allow and Run Again' }).click();
     await dialog().getByText('netsplit.lab.allowPrograms: touch').waitFor();
   };
   await setFolderSettings('before the program', {
@@ -226,7 +240,7 @@ step('after a blocked program, Cancel allows nothing, and Run adds the program t
   await answer('Run');
   await blockAndAllow();
   await answer('Cancel');
-  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  await untilRunEnds();
 
   // The settings are those of the last confirmed run, so this one starts without a question.
   await runItem('synced');
@@ -234,6 +248,6 @@ step('after a blocked program, Cancel allows nothing, and Run adds the program t
   assert.deepEqual([allowed(), existsSync(mark)], [undefined, false]);
   await answer('Run');
   await row('synced').locator('.codicon-testing-passed-icon').waitFor(labTimeout);
-  await progress().waitFor({ ...labTimeout, state: 'hidden' });
+  await untilRunEnds();
   assert.deepEqual([allowed(), existsSync(mark)], [['touch'], true]);
 });

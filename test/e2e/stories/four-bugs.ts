@@ -1,6 +1,6 @@
 /** The extension alone in an empty profile: classic bugs are fixed from the light bulb. `lsp/four-bugs` has the other edits. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { designPage, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
@@ -29,7 +29,7 @@ async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.open(file);
   // The light bulb appears only when the caret moves.
   await workbench.page.keyboard.press('Control+Home');
-  await squiggles().first().click({ force: true });
+  await workbench.caretAt(squiggles().first());
   await workbench.bulb().click();
   const entries = workbench.page.locator('.action-widget .action');
   await entries.filter({ hasText: 'Disable' }).first().waitFor();
@@ -40,15 +40,9 @@ async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.choose((titles[0] ?? '').trim());
 }
 
-async function saveAndRead(file: string): Promise<string> {
-  await workbench.page.keyboard.press('Control+s');
-  await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
-  return readFileSync(path.join(depotFolder, file), 'utf8');
-}
-
 step('the light bulb of an election opens the wizard for its module, in the project that holds it', async () => {
   await workbench.open('standby.ex');
-  await squiggles().first().click({ force: true });
+  await workbench.caretAt(squiggles().first());
   await workbench.quickFix('Design this…');
   await designPage().getByRole('tab', { name: 'Code', exact: true }).click();
   await designPage().getByText('Depot.StandbyLeader').first().waitFor();
@@ -73,19 +67,20 @@ step('without a configured cluster size, the election edit leaves a tab stop for
 step('the quorum edit changes half to a majority', async () => {
   await takeFromBulb('quorum.ex', /^Require one more than half/);
   await squiggles().first().waitFor({ state: 'detached' });
-  assert.match(await saveAndRead('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
+  await workbench.page.keyboard.press('Control+s');
+  await waitForFileText('lib/depot/quorum.ex', 'quorum = div(cluster_size, 2) + 1\n');
 });
 
 step('Declare a cluster raises a downgraded finding from info to error', async () => {
   await workbench.open('prices.ex');
   await workbench.underlined('info').waitFor();
-  await workbench.underlined('info').click({ force: true });
+  await workbench.caretAt(workbench.underlined('info'));
   await workbench.quickFix('Declare a cluster');
   await workbench.underlined('error').waitFor();
 });
 
 step('the light bulb disables a rule in the existing project configuration', async () => {
-  await workbench.underlined('error').click({ force: true });
+  await workbench.caretAt(workbench.underlined('error'));
   await workbench.quickFix('for this project');
   await workbench.underlined('error').waitFor({ state: 'detached' });
 });

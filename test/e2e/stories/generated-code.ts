@@ -31,7 +31,7 @@ async function chooseRaft(): Promise<void> {
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 }
 
-step('nothing is applied if a file changed after the preview opened', async () => {
+step('the preview closes when the user types in one of its files', async () => {
   await chooseRaft();
   const before = texts();
   await createFiles('Can the nodes connect');
@@ -41,10 +41,12 @@ step('nothing is applied if a file changed after the preview opened', async () =
   await workbench.page.keyboard.press('End');
   await workbench.page.keyboard.type(' # mine');
   await workbench.line('# mine').waitFor();
-  await workbench.run('Netsplit: Apply Proposed Changes');
+  await workbench.previewTab.waitFor({ state: 'hidden' });
   await message('Nothing was applied, because mix.exs changed').waitFor();
   assert.deepEqual(texts(), before);
   assert.ok(!existsSync(path.join(folder, 'lib/inventory/inventory.ex')));
+  await workbench.page.keyboard.press('Control+s');
+  await waitForFileText('mix.exs', '# mine');
 });
 
 step('the edits are shown as diffs, and one click applies and saves them all', async () => {

@@ -30,7 +30,7 @@ const unsaved = () => workbench.page.locator('.tab.dirty');
 
 async function openPreview(): Promise<void> {
   await workbench.open('dice.ex');
-  await squiggle().click({ force: true });
+  await workbench.caretAt(squiggle());
   await workbench.quickFix(title);
   await workbench.preview.getByText('lib/game.ex').waitFor();
 }
@@ -63,10 +63,10 @@ step('Ctrl+Enter applies the edit to both files, and one undo reverts it', async
   await unsaved().first().waitFor({ state: 'hidden' });
 });
 
-step('nothing is applied if another program has changed one of the files', async () => {
+step('the preview closes when another program changes one of its files', async () => {
   await openPreview();
   write(folder, { 'lib/game.ex': changedGame });
-  await workbench.endPreview('Apply');
+  await workbench.previewTab.waitFor({ state: 'hidden' });
   await workbench.messages().filter({ hasText: 'Nothing was applied, because lib/game.ex changed' }).waitFor();
   assert.equal(await unsaved().count(), 0);
   await workbench.open('game.ex');
@@ -74,7 +74,7 @@ step('nothing is applied if another program has changed one of the files', async
   await workbench.open('dice.ex');
 });
 
-step('an edit started from the hover and applied from the palette keeps its tab stop, and saves no file', async () => {
+step('an edit started from the hover and applied from the palette keeps its tab stop, and its files are saved together', async () => {
   const link = workbench.hover().getByText(title);
   await workbench.point(squiggle(), link);
   await link.click();
@@ -86,12 +86,15 @@ step('an edit started from the hover and applied from the palette keeps its tab 
   await workbench.line('[pips | all]').waitFor();
   assert.equal(readFileSync(path.join(folder, 'lib/dice.ex'), 'utf8'), shapesProject['lib/dice.ex']);
   assert.equal(readFileSync(path.join(folder, 'lib/game.ex'), 'utf8'), changedGame);
+  await workbench.page.keyboard.press('Control+s');
+  await unsaved().first().waitFor({ state: 'hidden' });
+  assert.notEqual(readFileSync(path.join(folder, 'lib/game.ex'), 'utf8'), changedGame);
 });
 
 step('an edit with a conflict lists it first, links to its line, and needs Apply Anyway', async () => {
   const { page, preview } = workbench;
   await workbench.open('tides.ex');
-  await squiggle().click({ force: true });
+  await workbench.caretAt(squiggle());
   await workbench.quickFix(refillTitle);
   const conflicts = preview.getByRole('region', { name: 'Conflicts' });
   await conflicts.getByRole('link', { name: 'Let a race judge this edit…' }).waitFor();
@@ -110,7 +113,7 @@ step('an edit with a conflict lists it first, links to its line, and needs Apply
 
 step('the light bulb says why there is no quick fix, and goes to that line', async () => {
   await workbench.open('tracker.ex');
-  await squiggle().click({ force: true });
+  await workbench.caretAt(squiggle());
   await workbench.quickFix('Why is there no quick fix?');
   await workbench.page.locator('.statusbar').getByText('Ln 10').waitFor();
   await workbench.picture('why no quick fix');
@@ -119,7 +122,7 @@ step('the light bulb says why there is no quick fix, and goes to that line', asy
 
 step('a finding without an edit opens its page at the corrected example', async () => {
   await workbench.open('evict.ex');
-  await squiggle().click({ force: true });
+  await workbench.caretAt(squiggle());
   await workbench.quickFix('Show how to fix this');
   const heading = webview().getByRole('heading', { name: 'Evicting one node' });
   const signal = AbortSignal.timeout(60_000);

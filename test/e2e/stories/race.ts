@@ -8,7 +8,7 @@ import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../support/
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../../support/lab-database';
 import { startPostgres } from '../../support/postgres';
 import { designPage as shown, waitForFileText } from '../design-window';
-import { dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
+import { cancelButton, dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
 import { folder, story, workbench } from '../window';
 
 let postgres: Awaited<ReturnType<typeof startPostgres>>;
@@ -214,10 +214,7 @@ step('a cancelled run keeps its results so far and drops its scratch databases',
   await row('second').waitFor();
   await runItem('slow.race.exs');
   await workbench.page.locator('.statusbar').getByText('Scenario 2 of 2').waitFor(labTimeout);
-  await workbench.page
-    .getByRole('button', { name: /^Cancel Test Run/ })
-    .first()
-    .click();
+  await cancelButton().click();
   await shown().getByText('first · on two nodes').waitFor();
   await row(/first.*Failed/).waitFor();
   await row('second').locator('.codicon-testing-skipped-icon').waitFor();
@@ -238,7 +235,7 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await workbench.picture('race-fix');
   await workbench.open('shelves.ex');
   await workbench.page.keyboard.insertText('x');
-  await workbench.run('Netsplit: Apply Proposed Changes');
+  await workbench.previewTab.waitFor({ state: 'hidden' });
   await message('Nothing was applied, because lib/shelves.ex changed').waitFor();
   assert.equal(shelves(), files['lib/shelves.ex']);
   await workbench.run('File: Revert File');
@@ -248,6 +245,13 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
   assert.match(shelves(), /Repo\.transaction/);
   await workbench.underlined('error').waitFor({ state: 'hidden' });
+  await workbench.open('shelves.ex');
+  await workbench.page.keyboard.press('Control+z');
+  await shown().getByRole('button', { name: 'Preview the edit' }).waitFor();
+  await workbench.page.locator('.tab.dirty').waitFor({ state: 'hidden' });
+  await workbench.page.keyboard.press('Control+Shift+z');
+  await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
+  await workbench.page.locator('.tab.dirty').waitFor({ state: 'hidden' });
   await workbench.run('Notifications: Clear All Notifications');
 });
 

@@ -33,7 +33,7 @@ step('Run this on real nodes saves a drill, which fails in plain words', async (
     'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   });
   await workbench.open('room.ex');
-  await workbench.underlined('warning').click({ force: true });
+  await workbench.caretAt(workbench.underlined('warning'));
   await workbench.quickFix('Run this on real nodes');
   await confirm();
   await shown().getByRole('heading', { level: 1, name: 'Rooms.Room "drill" runs on both a and b' }).waitFor(labTimeout);
@@ -72,6 +72,18 @@ step('Verify my fix runs all drills of the file, and says Fixed', async () => {
   await workbench.picture('second-node-fixed');
 });
 
+step('after an undo of the fix, Fixed is marked as out of date', async () => {
+  const latest = shown().getByRole('complementary', { name: 'Latest run' });
+  assert.equal(await latest.getByText('This page shows an earlier run').count(), 0);
+  await workbench.page.getByRole('tab', { name: /^room\.ex/ }).click();
+  await workbench.page.keyboard.press('Control+z');
+  await latest.getByText('cluster_registry.ex was deleted since').waitFor();
+  await latest.getByRole('button', { name: 'Verify again' }).waitFor();
+  assert.equal(await latest.locator('.good').count(), 0);
+  await workbench.page.locator('.tab.dirty').waitFor({ state: 'hidden' });
+  await workbench.picture('second-node-undone');
+});
+
 step('with a listing, the preview shows a conflict, which has a quick fix after Apply Anyway', async () => {
   git(folder, 'checkout', '-q', 'lib');
   git(folder, 'clean', '-qf', 'lib');
@@ -80,7 +92,7 @@ step('with a listing, the preview shows a conflict, which has a quick fix after 
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.page.getByRole('tab', { name: /^room\.ex/ }).click();
   await workbench.line('def count').waitFor();
-  await workbench.line('GenServer.start_link').getByText('via').click({ force: true });
+  await workbench.caretAt(workbench.line('GenServer.start_link').getByText('via'));
   await workbench.quickFix('Register it once in the cluster');
   await workbench.preview.getByRole('region', { name: 'Conflicts' }).getByRole('link', { name: 'lib/rooms/room.ex:13' }).waitFor();
   await workbench.picture('second-node-conflict');
@@ -89,7 +101,7 @@ step('with a listing, the preview shows a conflict, which has a quick fix after 
 
   await workbench.messages().getByRole('button', { name: 'Go to Conflict' }).click();
   await workbench.page.locator('.quick-input-list').getByText('lib/rooms/room.ex:13').click();
-  await workbench.line('def count').getByText('Registry').first().click({ force: true });
+  await workbench.caretAt(workbench.line('def count').getByText('Registry').first());
   await workbench.quickFix('Cover all nodes');
   await workbench.line('ClusterRegistry.count').waitFor();
 });

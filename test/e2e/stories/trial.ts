@@ -1,7 +1,9 @@
 /** Tests *Test it on real nodes*: from the wizard's generated cart to the measured sides in its partition picture. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
 import { fetchStandIn } from '../../support/stand-ins';
@@ -76,4 +78,32 @@ step('a test can be cancelled, and the next one draws the measured sides', async
     .waitFor();
   await result().getByRole('button', { name: 'eventually consistent' }).click();
   await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor();
+});
+
+step('after a blocked connection, the wizard offers to allow the host, and shows the next run', async () => {
+  const store = createServer((client) => client.destroy()).listen(0, '127.0.0.1');
+  await once(store.unref(), 'listening');
+  const { port } = store.address() as AddressInfo;
+  const sync = `def sync, do: elem(:gen_tcp.connect({127, 0, 0, 1}, ${port}, []), 0)`;
+  writeProject(
+    { 'lib/sync.ex': `defmodule Sync do\n  ${sync}\nend\n`, [drillFile]: 'drill "synced" do\n  observe Sync.sync()\nend\n' },
+    folder,
+  );
+  await setFolderSettings('with one scenario', {
+    'netsplit.drill.arguments': ['--nodes', '2', '--scenario', 'boot'],
+    'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+  });
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).click({ button: 'middle' });
+  await workbench.page.getByRole('tab', { name: /^Design/ }).click();
+  await button('Test it on real nodes').click();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await button('Allow and Run Again').waitFor(labTimeout);
+  await workbench.run('Notifications: Clear All Notifications');
+  await workbench.picture('trial-blocked');
+  await button('Allow and Run Again').click();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await result().getByText('Drills: 1 passed').waitFor(labTimeout);
+  await button('Allow and Run Again').waitFor({ state: 'hidden' });
+  await waitForFileText('.vscode/settings.json', `127.0.0.1:${port}`);
+  store.close();
 });

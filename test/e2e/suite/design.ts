@@ -124,6 +124,10 @@ suite('Learnings', () => {
     await workspace.getConfiguration('files').update('readonlyInclude', { [`**/${learningsFile}`]: true }, ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
     assert.equal(await textOf(learningsFile), '# Ours\n');
+    // Mixed line endings are written without the editor.
+    await write(learningsFile, '# Ours\r\n\n');
+    await commands.executeCommand('netsplit.learn', { rule: quorum });
+    assert.equal(await textOf(learningsFile), '# Ours\r\n\n');
     assert.deepEqual(
       workspace.textDocuments.filter(({ isDirty }) => isDirty).map(({ uri }) => uri.path),
       [],

@@ -36,15 +36,15 @@ defmodule InputsTest do
     end
   end
 
-  test "the last copy is served while loading fails, but not after it was invalidated" do
+  test "the last copy is served while the source times out, but not after it was invalidated" do
     alias MyApp.PubsubCacheCache, as: Cache
     pid = start_supervised!(Cache)
     assert Cache.get(1, fn 1 -> :old end) == :old
     Cachex.del(Cache.Copies, {:fresh, 1})
-    assert Cache.get(1, &exit/1) == :old
+    assert Cache.get(1, &exit({:timeout, &1})) == :old
     :ok = Cache.invalidate(1)
     survives!(pid)
-    assert catch_exit(Cache.get(1, &exit/1)) == 1
+    assert catch_exit(Cache.get(1, &exit({:timeout, &1}))) == {:timeout, 1}
   end
 
   test "the cache and the counters survive an unrelated message on their topic" do

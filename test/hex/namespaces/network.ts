@@ -69,7 +69,11 @@ route add 224.0.0.0/4 dev eth0
 END`,
   )
   .join('\n')}
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -keyout key.pem -out cert.pem
+certify() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
+certify -subj /CN=cluster -keyout ca.key -out ca.crt
+certify -subj /CN=api -keyout key.pem -out cert.pem -CA ca.crt -CAkey ca.key \\
+  -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:kubernetes.default.svc.cluster.local
+[ ! -s namespace ] || install ca.crt /run/secrets/kubernetes.io/serviceaccount
 "$0" "$1" ${stubAddress}
 exit
 `;

@@ -78,8 +78,8 @@ drill "two winners" do
 
   steps do
     cut :a
-    user = on(:a, %{password: "hunter2xyzzy"})
-    claims = on(nodes(), Votes.claim())
+    user = on(:a, %{by: self(), password: "hunter2xyzzy"})
+    claims = Enum.map([Votes], &on(nodes(), &1.claim())) |> hd()
     assert Enum.count([user | claims], &(&1 == :ok)) == 1
   end
 end

@@ -10,7 +10,12 @@ defmodule BatchesTest do
 
   defp bad_ids, do: ["a\0b", <<255>>, Base.encode64(:crypto.strong_rand_bytes(9_000))]
   defp count(table), do: hd(hd(sql(~s|SELECT count(*) FROM "#{table}"|)))
-  defp dropped(function), do: length(String.split(capture_log(function), "Dropped")) - 1
+  defp rejections(function), do: length(String.split(capture_log(function), "Rejected")) - 1
+
+  defp rejected(table) do
+    for [entry] <- sql(~s|SELECT entry FROM "#{table}_rejected"|),
+        do: :erlang.binary_to_term(entry)
+  end
 
   @tag recipe: :any
   test "a quota counts other nodes' requests, and survives outages and a restart" do
@@ -80,8 +85,8 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :column
-  test "rows: an encoder error drops one row, and a writer error drops none" do
-    assert dropped(fn ->
+  test "rows: an encoder error rejects one row, and a writer error none" do
+    assert rejections(fn ->
              data = %{user: %{__struct__: Ecto.Association.NotLoaded}}
              :ets.insert(Rows, {String.duplicate("0", 32), DateTime.utc_now(), data})
              for n <- 1..100, do: Rows.add(%{n: n})
@@ -106,7 +111,7 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :column
-  test "rows: they wait for a late partition, and one that violates a check is dropped" do
+  test "rows: they wait for a late partition, and one that violates a check is set aside" do
     sql(~s|ALTER TABLE "column" RENAME TO plain|)
     sql(~s|CREATE TABLE "column" (LIKE plain, CHECK (data <> '0')) PARTITION BY RANGE (at)|)
     Enum.each(0..10, &Rows.add/1)
@@ -114,11 +119,42 @@ defmodule BatchesTest do
     sql(~s|CREATE TABLE late PARTITION OF "column" DEFAULT|)
     tick(Rows, :write)
     assert {count("column"), :ets.info(Rows, :size)} == {10, 0}
+    assert [{_id, _at, 0}] = rejected("column")
+  end
+
+  @tag recipe: :column
+  test "rows: one that violates a unique index is set aside, and a repeated one is not" do
+    sql(~s|CREATE UNIQUE INDEX ON "column" (data)|)
+    Rows.add("first")
+    [stored] = :ets.tab2list(Rows)
+    tick(Rows, :write)
+    :ets.insert(Rows, stored)
+    Enum.each(["first", "second"], &Rows.add/1)
+    assert rejections(fn -> tick(Rows, :write) end) == 1
+    assert {2, [{_id, _at, "first"}]} = {count("column"), rejected("column")}
+  end
+
+  @tag recipe: :desc
+  test "latest: a bad entry stays in the buffer until it can be set aside" do
+    sql(~s|ALTER TABLE "desc" ADD CHECK (value <> '0')|)
+    sql("ALTER TABLE desc_rejected RENAME TO elsewhere")
+    Latest.report("a", 0)
+    assert capture_log(fn -> tick(Latest, :write) end) =~ "Write postponed"
+    sql("ALTER TABLE elsewhere RENAME TO desc_rejected")
+    tick(Latest, :write)
+    assert {0, [{"a", 0, _at}]} = {:ets.info(Latest, :size), rejected("desc")}
+  end
+
+  @tag recipe: :all
+  test "sums: equal amounts that violate a check are each set aside" do
+    sql(~s|ALTER TABLE "all" ADD CHECK (total >= 0)|)
+    assert rejections(fn -> for _ <- 1..2, do: Sums.add(1, -5) && tick(Sums, :write) end) == 2
+    assert [{"1", -5, _}, {"1", -5, _}] = rejected("all")
   end
 
   @tag recipe: :desc
   test "latest: any kind of id, the newest value wins, and bad entries raise in the caller" do
-    assert dropped(fn ->
+    assert rejections(fn ->
              for n <- 1..1_000, do: Latest.report("device #{n}", %{n: n})
              for value <- @bad_values, do: catch_error(Latest.report("device 1", value))
              for id <- bad_ids(), do: catch_error(Latest.report(id, %{}))
@@ -157,7 +193,7 @@ defmodule BatchesTest do
     for id <- bad_ids(), do: assert_raise(ArgumentError, fn -> Sums.add(id) end)
     catch_error(Sums.add("huge", 2 ** 63))
 
-    assert dropped(fn ->
+    assert rejections(fn ->
              for _ <- 1..2, do: Sums.add("huge", 2 ** 62)
              Sums.add(:x, -1)
              tick(Sums, :write)

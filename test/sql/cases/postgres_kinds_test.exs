@@ -25,16 +25,18 @@ defmodule PostgresKindsTest do
   test "concurrent rows create their day's partition, are stored once, and are dropped by day" do
     alias MyApp.Into, as: Rows
     counts = ~s|SELECT tableoid::regclass::text, count(*) FROM "into" GROUP BY 1 ORDER BY 1|
-    last = ~U[2026-03-01 23:59:59.999999Z]
+    [day, next] = for ago <- [3, 2], do: Date.add(Date.utc_today(), -ago)
+    [first, second] = for one <- [day, next], do: "into_#{Date.to_iso8601(one, :basic)}"
+    last = DateTime.new!(day, ~T[23:59:59.999999])
     concurrently(20, &Rows.insert(rem(&1, 10), last, %{value: 1}))
-    Rows.insert("a", ~U[2026-03-02 00:00:00Z], %{})
-    # Half past midnight in Berlin is still the first of March in UTC.
-    berlin = %{~U[2026-03-02 00:30:00Z] | time_zone: "Europe/Berlin", utc_offset: 3600}
+    Rows.insert("a", DateTime.new!(next, ~T[00:00:00]), %{})
+    # Half past midnight in Berlin is still the day before in UTC.
+    berlin = %{DateTime.new!(next, ~T[00:30:00]) | time_zone: "Europe/Berlin", utc_offset: 3600}
     Rows.insert("b", berlin, %{})
-    assert sql(counts) == [["into_20260301", 11], ["into_20260302", 1]]
+    assert sql(counts) == [[first, 11], [second, 1]]
 
-    for _again <- 1..2, do: assert(Rows.drop_day(~D[2026-03-01]) == :ok)
-    assert sql(counts) == [["into_20260302", 1]]
+    for _again <- 1..2, do: assert(Rows.drop_day(day) == :ok)
+    assert sql(counts) == [[second, 1]]
     migrate(:into, :down)
     assert sql("SELECT tablename FROM pg_tables WHERE tablename LIKE 'into%'") == []
   end
@@ -62,5 +64,23 @@ defmodule PostgresKindsTest do
     assert Files.fetch(key) == %{bytes: bytes, content_type: "image/png", etag: ~s("#{key}")}
     assert Files.put(bytes <> "!", "image/png") == {:error, :too_large}
     assert {Files.delete(key), Files.fetch(key)} == {:ok, nil}
+  end
+
+  @tag recipe: :using
+  test "a file has no type with which it could run a script" do
+    type_of = &MyApp.Using.fetch(elem(MyApp.Using.put("<script>", &1), 1)).content_type
+    assert type_of.("text/plain; charset=UTF-8") == "text/plain; charset=UTF-8"
+
+    for type <- ["text/html", "image/svg+xml", "text/plain; charset=x,text/html", ""],
+        do: assert(type_of.(type) == "application/octet-stream")
+  end
+
+  @tag recipe: :into
+  test "a row that violates another unique index raises" do
+    now = DateTime.utc_now()
+    sql(~s|CREATE UNIQUE INDEX ON "into" (at, data)|)
+    insert = &MyApp.Into.insert(&1, now, %{})
+    assert {insert.("a"), insert.("a")} == {:ok, :ok}
+    assert_raise Postgrex.Error, fn -> insert.("b") end
   end
 end

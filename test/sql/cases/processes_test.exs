@@ -51,6 +51,8 @@ defmodule ProcessesTest do
 
     test "any kind of key and value, and a change drops the copy" do
       assert Cache.get(:beta) == nil
+      # As text, it would be the same key as `["a", "bc"]`.
+      assert_raise FunctionClauseError, fn -> apply(Cache, :get, [["ab", "c"]]) end
 
       for value <- [%{"on" => true}, [1, [2]], false, nil] do
         assert Cache.put(:beta, value) == :ok

@@ -21,14 +21,14 @@ test('race and drill files are found in subfolders and umbrella apps, and misnam
     'a.md',
   ];
   const root = directory(t, {
-    'mix.exs': 'apps_path: "services"',
+    'mix.exs': '',
     'services/shop/test/netsplit/more/g.race.exs': '',
     ...Object.fromEntries(own.map((name) => [`test/netsplit/${name}`, ''])),
   });
   symlinkSync('..', path.join(root, 'test/netsplit/votes/cycle'));
   const names = (files: readonly string[]) => files.map((file) => path.basename(file));
   const misnamed: string[] = [];
-  assert.deepEqual(names(findProjectScenarioFiles('race', root, (file) => misnamed.push(file))), [
+  assert.deepEqual(names(findProjectScenarioFiles('race', root, [path.join(root, 'services/shop')], (file) => misnamed.push(file))), [
     'a.race.exs',
     'b.race.exs',
     'g.race.exs',

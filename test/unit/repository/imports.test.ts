@@ -128,7 +128,7 @@ const importBoundaries: readonly ImportBoundary[] = [
       /^core\/(?:elixir\/(?:ir|facts|tokens|delimiters)|analysis\/values\/data-flow|project\/(?:mix|environment)|lint\/gate\/broken-code)$/.test(
         from,
       ) ||
-      (from === 'core/elixir/extract' && isType),
+      (/^core\/(?:elixir\/(?:extract|layout\/layout)|project\/application|analysis\/sources\/source-file)$/.test(from) && isType),
     refuses: [
       ['design/code/code', 'node:path'],
       ['design/evaluate/operating', 'doctor/symptoms'],
@@ -163,7 +163,7 @@ const importBoundaries: readonly ImportBoundary[] = [
     name: 'the lab imports from core only text, libraries, what it shares, the picture and rule types',
     files: /^lab\//,
     allows: ({ from, isType }) =>
-      /^(?:lab\/|host\/(?:paths|secret-values)$|node:|netsplit:agent$|zod\/(?:mini|v4\/core)$|core\/(?:text|lab|libraries|picture)\/)/.test(
+      /^(?:lab\/|host\/(?:paths|secret-values)$|node:|netsplit:agent$|diff$|zod\/(?:mini|v4\/core)$|core\/(?:text|lab|libraries|picture)\/)/.test(
         from,
       ) ||
       (from === 'core/lint/rule' && isType),
@@ -182,7 +182,8 @@ const importBoundaries: readonly ImportBoundary[] = [
       'group',
       'lab written',
       'race drill',
-      'two-nodes verify',
+      'two-nodes',
+      'verify',
       'index',
     ]),
     refuses: [
@@ -194,7 +195,7 @@ const importBoundaries: readonly ImportBoundary[] = [
     name: 'histories and oracles import no host API and no code that runs nodes',
     files: /^lab\/(?:history|oracles)\//,
     allows: ({ from }, file) =>
-      /^(?:lab\/history|core\/(?:text|lab))\//.test(from) || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
+      /^(?:lab\/history|core\/(?:text|lab))\//.test(from) || from === 'diff' || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
     refuses: [
       ['lab/oracles/race/outcome', 'node:crypto'],
       ['lab/oracles/drill/names', 'lab/error'],

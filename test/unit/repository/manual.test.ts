@@ -88,6 +88,7 @@ test('the README and the extension’s page have the figures of the quality page
       .find(([bugs]) => bugs === 'Public bugs of all blind samples')
       ?.at(-1),
     'fixes-and-suggestions': `${sum(edits, 5)} of ${sum(edits, 2)}`,
+    'the-edits-for-rooms-and-lost-updates': /(?<=without a conflict in )\d+ of \d+/.exec(quality)?.[0],
     'generated-code': /\d+ of \d+(?= had a defect)/.exec(quality)?.[0],
     'the-wizard-in-an-application': `${sum(designs, 4) + sum(designs, 5)} of ${sum(designs, 2)}`,
   });

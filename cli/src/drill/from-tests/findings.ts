@@ -1,10 +1,10 @@
 /** Turns a run of `netsplit drill --from-tests` into findings, a status for each store, and the problems that made it incomplete. */
 import type { LintFinding } from '../../../../core/lint/linter';
-import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab/two-nodes/result';
+import type { StoreResult, TestDrillReport, TwoNodeFailure } from '../../../../lab/two-nodes/result';
 import type { Problem } from '../../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findings';
 import type { Report } from '../../output/report';
-import { designKindFor } from './advice';
+import { occurrenceOf } from './failure';
 
 /** The command-line options that affect the wording of the summary. */
 export interface SummaryOptions {
@@ -13,31 +13,25 @@ export interface SummaryOptions {
   readonly isVerbose: boolean;
   /** Formats a `netsplit` command for the same project, as the user would type it. */
   readonly netsplit: (...words: string[]) => string;
+  /** The test files that the user named, as typed. */
+  readonly files: readonly string[];
+  readonly isInGit: boolean;
   readonly isShard?: boolean;
+  /** Whether the fence blocked something that an option can allow. */
+  readonly isBlocked?: boolean;
 }
 
-export interface ShownFailure extends StoreFailure {
-  /** Whether `--fix` has an edit to try. Absent with `--fix` and `--diff`. */
+export type ShownFailure = TwoNodeFailure & {
+  /** Whether `--fix` has an edit to try. Absent with `--fix` and `--diff`, and for a crash. */
   readonly hasEdit?: boolean;
-}
+};
 
-export type StoreFinding = LabFinding<ShownFailure, undefined>;
+export type TwoNodeFinding = LabFinding<ShownFailure, undefined>;
 
-export const storeFindingsOf = labFindingsOf<ShownFailure, undefined>;
+export const twoNodeFindingsOf = labFindingsOf<ShownFailure, undefined>;
 
-export function occurrencesOf({ failures }: Pick<TestDrillReport, 'failures'>): readonly Occurrence<StoreFailure, undefined>[] {
-  return failures.map((failure) => {
-    const { read, store, test } = failure;
-    const related = [
-      ...(read
-        ? [{ message: `The read ${failure.rule === 'drill-state-lost-at-deploy' ? 'after the deploy' : 'on the other node'}`, place: read }]
-        : []),
-      ...(store.declared ? [{ message: `The declaration of ${store.name}`, place: store.declared }] : []),
-      { message: `The test: ${test.name}`, place: test },
-    ];
-    return { failure, source: undefined, related, declared: store.declared ?? undefined, designKind: designKindFor(failure) };
-  });
-}
+export const occurrencesOf = ({ failures, crashes }: TestDrillReport): readonly Occurrence<TwoNodeFailure, undefined>[] =>
+  [...failures, ...crashes].map(occurrenceOf);
 
 /**
  * A store's result, with two more statuses. `known`: its failures are in the baseline, or their rule is off. `fixed`: its failure is no
@@ -52,7 +46,8 @@ const statusOrder: readonly ShownStore['status'][] = ['failed', 'fixed', 'known'
 /** Returns the stores, worst status first, after applying suppression comments, the configuration and the baseline. */
 export function storesOf({ results }: Report, { stores, failures }: TestDrillReport): readonly ShownStore[] {
   const judged = stores.map((store): ShownStore => {
-    const isOwn = (finding: LintFinding) => (finding as StoreFinding).occurrences.some(({ failure }) => failure.store.name === store.name);
+    const isOwn = (finding: LintFinding) =>
+      (finding as TwoNodeFinding).occurrences.some(({ failure }) => failure.store?.name === store.name);
     if (store.status !== 'failed' || results.some(({ findings }) => findings.some(isOwn))) return store;
     const comment = results.flatMap(({ suppressed }) => suppressed).find(isOwn);
     if (comment) return { ...store, status: 'local', reason: comment.reason ?? 'a comment says so' };
@@ -66,9 +61,16 @@ export function storesOf({ results }: Report, { stores, failures }: TestDrillRep
 /** Whether a run on two nodes reached a verdict on the store. A run without any such store is not a pass. */
 export const hasTwoNodeVerdict = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
 
-/** Reports a run that stopped early. As in `race`, running out of the time budget is a problem only if no store has a verdict yet. */
-export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
-  return stopped && (stopped.why !== 'time-budget' || !stores.some(hasTwoNodeVerdict))
-    ? [{ message: `not all tests ran: ${stopped.message}` }]
-    : [];
+/**
+ * Reports a run that stopped early, and failures that nothing explains. As in `race`, running out of the time budget is a problem only if no
+ * store has a verdict yet.
+ */
+export function problemsOf({ stopped, stores, unexplained }: TestDrillReport): readonly Problem[] {
+  const isUnfinished = stopped && (stopped.why !== 'time-budget' || !stores.some(hasTwoNodeVerdict));
+  return [
+    ...(isUnfinished ? [{ message: `not all tests ran: ${stopped.message}` }] : []),
+    ...unexplained
+      .filter(({ blame }) => blame === 'unknown')
+      .map(({ test, place }) => ({ message: `the test “${test.name}” fails on two nodes, and no store explains it.`, place })),
+  ];
 }

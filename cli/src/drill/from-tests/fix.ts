@@ -14,8 +14,8 @@ import type { FixOptions } from '../../race/fix/flags';
 import type { FixAttempt } from '../../race/fix/text';
 import { oneLine } from '../../terminal/text';
 import { possibleCauseRules } from '../explaining-rules';
-import { adviceForStore } from './advice';
-import { storeFindingsOf } from './findings';
+import { adviceFor } from './advice';
+import { twoNodeFindingsOf } from './findings';
 
 /**
  * Returns the lint rules' edits, checked by the gate, at the failure's write, read and store declaration. Never throws: the finding is
@@ -57,19 +57,21 @@ export async function editsFor(
   }
 }
 
-/** Returns the report's errors and warnings, limited to the line of `--finding` if that flag is given. */
+/** Returns the report's errors and warnings about stores, limited to the line of `--finding` if that flag is given. */
 export function findingsToFix(report: Report, { only }: FixOptions) {
-  const all = storeFindingsOf(report).flatMap(({ path, finding }) => {
-    const [{ line }, advice] = [finding.failure.place, adviceForStore(finding.failure)];
+  const all = twoNodeFindingsOf(report).flatMap(({ path, finding }) => {
+    const [{ line }, advice] = [finding.failure.place, adviceFor(finding.failure)];
     const isGrave = finding.severity === 'error' || finding.severity === 'warning';
-    return isGrave ? { path, line, name: `${path}:${line}`, finding, remedy: advice, usualAdvice: advice } : [];
+    return isGrave && finding.failure.store ? { path, line, name: `${path}:${line}`, finding, remedy: advice, usualAdvice: advice } : [];
   });
   return only ? all.filter((one) => findingsAtLine([one], report, only).length > 0) : all;
 }
 
 /** Pairs each chosen failure with the result of trying to fix it. Remaps `fix.by` to an index into the returned list. */
 export function attemptsOf(report: Report, { failures, stopped }: TestDrillReport, fixing: FixOptions): readonly FixAttempt[] {
-  const all = findingsToFix(report, fixing).flatMap((chosen) => chosen.finding.occurrences.map(({ failure }) => ({ chosen, failure })));
+  const all = findingsToFix(report, fixing).flatMap((chosen) =>
+    chosen.finding.occurrences.flatMap(({ failure }) => (failure.store ? { chosen, failure } : [])),
+  );
   const untried: Fix = { status: 'unproven', tried: [], ...(stopped && { stopped: stopped.message }) };
   return all.map(({ chosen, failure: { fix = untried } }) => ({
     chosen,

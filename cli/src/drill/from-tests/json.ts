@@ -1,47 +1,36 @@
 /** The JSON report of `netsplit drill --from-tests`: that of `check`, plus the stores and tests. See docs/lab/json.md. */
 
-import type { Store, Test } from '../../../../lab/history/steps';
-import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
+import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { PathFormatter } from '../../files/shown-paths';
 import { jsonReport } from '../../format/json';
 import { jsonPlace } from '../../lab/findings';
 import type { Report } from '../../output/report';
-import { adviceForStore } from './advice';
-import { hasTwoNodeVerdict, type SummaryOptions, storeFindingsOf, storesOf } from './findings';
-import { coverageOf, verdictOf } from './text';
+import { jsonFailure, jsonStore, jsonTest, jsonUnexplained } from './failure';
+import { hasTwoNodeVerdict, type SummaryOptions, storesOf, twoNodeFindingsOf } from './findings';
+import { coverageOf, verdictOf } from './view';
 
 export function jsonTestDrill(report: Report, run: TestDrillReport, asked: SummaryOptions, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
   const { tests, notes, stopped } = run;
   const stores = storesOf(report, run);
-  const jsonTest = (test: Test) => ({ ...test, ...jsonPlace(test, shown) });
-  const jsonStore = ({ declared, configured, ...store }: Store) => ({
-    ...store,
-    ...(configured && { configured: jsonPlace(configured, shown) }),
-    ...(declared && { declared: jsonPlace(declared, shown) }),
-  });
-  const jsonFailure = (failure: StoreFailure) => {
-    const { place, read, store, test, steps, fix: _, ...own } = failure;
-    return {
-      ...own,
-      ...jsonPlace(place, shown),
-      ...(read && { read: jsonPlace(read, shown) }),
-      store: jsonStore(store),
-      test: jsonTest(test),
-      steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
-      remedy: adviceForStore(failure),
-    };
-  };
   return {
     ...rest,
-    findings: storeFindingsOf(report).map(({ finding }, index) => ({ ...findings[index], twoNodes: jsonFailure(finding.failure) })),
-    stores: stores.map(({ written, ...store }) => ({
-      ...jsonStore(store),
+    findings: twoNodeFindingsOf(report).map(({ finding }, index) => ({
+      ...findings[index],
+      twoNodes: jsonFailure(finding.failure, shown),
+    })),
+    stores: stores.map(({ written, crossedReads: _, ...store }) => ({
+      ...jsonStore(store, shown),
       ...(written && { written: jsonPlace(written, shown) }),
     })),
-    tests: { ...tests, failing: tests.failing.map(jsonTest), inconclusive: tests.inconclusive.map(jsonTest) },
+    tests: {
+      ...tests,
+      failing: tests.failing.map((test) => jsonTest(test, shown)),
+      inconclusive: tests.inconclusive.map((test) => jsonTest(test, shown)),
+      unexplained: run.unexplained.map((failure) => jsonUnexplained(failure, shown)),
+    },
     notes,
-    coverage: coverageOf(report, run, shown),
+    coverage: coverageOf(report, run, asked, shown),
     verdict: report.isInconclusive ? verdictOf(report, run, asked) : report.conclusion,
     ...(stopped && { stopped: stopped.why }),
     summary: { ...summary, crossed: stores.filter(hasTwoNodeVerdict).length },

@@ -1,4 +1,5 @@
-import type { TestDrillReport } from '../../../../lab/two-nodes/result';
+import { repositoryOf } from '../../../../host/paths';
+import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { LabCommandContext, LabOutcome } from '../../lab/command';
 import { formatProjectCommand } from '../../lab/next-command';
 import { hasResult } from '../../lab/summary';
@@ -10,7 +11,7 @@ import { readFromTestsOptions } from '../options';
 import { occurrencesOf, problemsOf, type ShownFailure, type SummaryOptions } from './findings';
 import { attemptsOf, editsFor } from './fix';
 import { jsonTestDrill } from './json';
-import { coverageOf, formatTestDrill, verdictOf, whyInconclusive } from './text';
+import { testDrillView } from './view';
 
 export async function reportTestDrill(
   ran: TestDrillReport,
@@ -24,34 +25,33 @@ export async function reportTestDrill(
     since: parsed.value('changed-since'),
     isVerbose: parsed.has('verbose'),
     netsplit: (...words: string[]) => formatProjectCommand({ parsed, host, root: ran.root }, ...words),
+    files: parsed.positionals,
+    isInGit: repositoryOf(ran.root) !== undefined,
     isShard: parsed.has('shard'),
+    isBlocked: labRun.blocked.length > 0,
   };
-  const width = host.stdout.columns || 140;
   if (fixing) {
-    const outcome = outcomeOf(ran, asked, width);
+    const outcome = outcomeOf(ran, asked);
     const found = await labRun.preview(outcome);
     const attempts = attemptsOf(found, ran, fixing);
     const proofs = { root: ran.root, fixes: attempts.map(({ fix }) => fix), ...(ran.stopped && { stopped: ran.stopped.why }) };
     const chosen = attempts.map((attempt) => attempt.chosen);
     return (await reportFixes(proofs, { fixing, outcome, found, chosen, field: 'twoNodes' }, labRun, host)).status;
   }
-  const failures: ShownFailure[] = [];
+  const failures: (StoreFailure & ShownFailure)[] = [];
   for (const failure of ran.failures)
     failures.push({ ...failure, hasEdit: (await editsFor(failure, ran.root, new Map(), host.note)).length > 0 });
-  return (await labRun.report(outcomeOf({ ...ran, failures }, asked, width))).status;
+  return (await labRun.report(outcomeOf({ ...ran, failures }, asked))).status;
 }
 
-function outcomeOf(run: TestDrillReport, asked: SummaryOptions, width: number): LabOutcome {
+function outcomeOf(run: TestDrillReport, asked: SummaryOptions): LabOutcome {
   return {
     root: run.root,
     occurrences: occurrencesOf(run),
     problems: problemsOf(run),
     hasStopped: run.stopped !== undefined,
     keepsFiles: run.stopped?.why === 'interrupted' && !run.stores.some(hasResult),
-    ran: (report) => verdictOf(report, run, asked),
-    whyInconclusive: (report) => whyInconclusive(report, run, asked),
-    coverage: (shown, report) => coverageOf(report, run, shown),
-    pretty: (report, shown, colours) => formatTestDrill(report, run, asked, shown, colours, width),
+    view: (report, shown) => testDrillView(report, run, asked, shown),
     json: (report, shown) => jsonTestDrill(report, run, asked, shown),
   };
 }

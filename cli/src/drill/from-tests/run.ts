@@ -3,22 +3,14 @@ import path from 'node:path';
 import { readChanges } from '../../git/changed-files';
 import type { LabCommandContext } from '../../lab/command';
 import { readRunOptions } from '../../lab/flags';
-import type { LabEvent, ProgressFormatter } from '../../lab/progress';
 import { runInLab } from '../../lab/run';
 import type { ParsedArguments } from '../../options/arguments';
 import { readFixOptions } from '../../race/fix/flags';
 import type { ExitStatus, Host } from '../../terminal/host';
 import { readFromTestsOptions } from '../options';
-import { occurrencesOf } from './findings';
+import { occurrenceOf } from './failure';
 import { editsFor, findingsToFix } from './fix';
 import { reportTestDrill } from './report';
-
-const progressFormatter: ProgressFormatter<LabEvent & { readonly test: string }> = {
-  isFrequent: false,
-  unit: 'Test',
-  json: (event) => event,
-  status: ({ test }) => [test],
-};
 
 export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
   const { rolling } = readFromTestsOptions(parsed);
@@ -28,7 +20,7 @@ export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: 
   const since = parsed.value('changed-since');
   const changes = since === undefined ? undefined : readChanges(since, root);
   const testFiles = parsed.positionals.map((file) => path.relative(root, path.resolve(host.cwd, file)) || '.');
-  const ran = await runInLab(parsed, host, root, progressFormatter, ({ onEvent, ...options }) => {
+  const ran = await runInLab(parsed, host, labRun, {}, ({ onEvent, ...options }) => {
     let start: number | undefined;
     return labRun.lab.drillFromTests({
       ...limits,
@@ -40,7 +32,7 @@ export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: 
         fixing &&
         (async (failure, _, texts) => {
           // Build no edits for a finding that a comment, the configuration or the baseline suppresses.
-          const found = await labRun.preview({ root, occurrences: occurrencesOf({ failures: [failure] }) });
+          const found = await labRun.preview({ root, occurrences: [occurrenceOf(failure)] });
           return findingsToFix(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
         }),
       onTest({ name }, finished, total) {

@@ -3,25 +3,20 @@ import path from 'node:path';
 import { parsePathAndLine } from '../../check/explain-line';
 import { Failure } from '../../failure';
 import { relativePath } from '../../files/shown-paths';
-import { type Flags, type ParsedArguments, rejectConflictingFlags, requireCompanionFlag } from '../../options/arguments';
-
-export const fixFlags: Flags = {
-  fix: { help: 'try edits for each finding in the lab,\napply those that pass the race and your tests, and report what remains' },
-  diff: { help: 'print the edits that --fix would apply, and change nothing' },
-  finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the finding at this line, or with a step there' },
-};
+import { type ParsedArguments, rejectConflictingFlags, requireCompanionFlag } from '../../options/arguments';
 
 export interface FixOptions {
   readonly writes: boolean;
   /** Whether a patch is printed instead of the report. */
   readonly printsPatch: boolean;
+  readonly revealsSecrets: boolean;
   /** The location from `--finding`, with its path relative to the working directory. */
   readonly only: { readonly path: string; readonly line: number } | undefined;
 }
 
 /** Undefined without `--fix` and `--diff`. */
 export function readFixOptions(parsed: ParsedArguments, cwd: string): FixOptions | undefined {
-  requireCompanionFlag(parsed, 'finding', ['fix', 'diff']);
+  for (const name of ['finding', 'reveal-secrets']) requireCompanionFlag(parsed, name, ['fix', 'diff']);
   if (!parsed.has('fix') && !parsed.has('diff')) return undefined;
   // `--shard` is refused because a shard would miss the other scenarios that an edit may break.
   for (const name of ['fix', 'diff']) rejectConflictingFlags(parsed, name, ['shard', 'write-baseline']);
@@ -34,6 +29,7 @@ export function readFixOptions(parsed: ParsedArguments, cwd: string): FixOptions
   return {
     writes: !parsed.has('diff'),
     printsPatch: parsed.has('diff') && format === undefined,
+    revealsSecrets: parsed.has('reveal-secrets'),
     only: only && { path: relativePath(cwd, path.resolve(cwd, only.file)), line: only.line },
   };
 }

@@ -1,4 +1,4 @@
-/** Next-step advice about `--fix` for terminal reports. It is not sent as an event, so editors never show it. */
+/** Next-step advice about `--fix`. */
 import type { Report } from '../../output/report';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 
@@ -9,10 +9,7 @@ const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding
   remedy === undefined &&
   steps.some(({ label }) => /^(?:INSERT|UPDATE|DELETE) /.test(label));
 
-export const findFixesAdvice = (report: Report): readonly string[] =>
-  raceFindingsOf(report).some(({ finding }) => mayHaveEdit(finding))
-    ? ['Run it again with --diff to look for a fix, or with --fix to apply one.']
-    : [];
+export const mayHaveEdits = (report: Report): boolean => raceFindingsOf(report).some(({ finding }) => mayHaveEdit(finding));
 
 /** `size` is a phrase such as `2 findings in 1 file`. */
 export const applyFixesAdvice = (size: string): string => `--fix applies these edits, for ${size}.`;

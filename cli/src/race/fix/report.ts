@@ -1,18 +1,21 @@
 /** Applies or prints the proven edits, and reports the run with them. */
+
 import path from 'node:path';
+import { isFor } from '../../../../core/lab/advice';
 import { countWithNoun } from '../../../../core/text/words';
 import type { RaceReport } from '../../../../lab/race/result';
 import { patchOf } from '../../check/patch';
 import { createPathFormatter } from '../../files/shown-paths';
 import type { LabCommandContext, LabOutcome } from '../../lab/command';
 import { labFindingsOf } from '../../lab/findings';
+import { sectionLines } from '../../lab/paint';
 import type { Findings, Report } from '../../output/report';
 import type { Host } from '../../terminal/host';
-import { noColours, oneLine } from '../../terminal/text';
+import { oneLine } from '../../terminal/text';
 import type { FixTarget } from './choice';
 import type { FixOptions } from './flags';
 import { applyFixesAdvice } from './next-command';
-import { type FixAttempt, jsonFiles, jsonFix, provenFixParagraphs, unprovenFixParagraphs } from './text';
+import { type FixAttempt, jsonFiles, jsonFix, patchSection, provenFixSections, unprovenFixSections } from './text';
 import { saveUnapplied } from './unapplied';
 import { mergeEditedFiles, writeEdits } from './write';
 
@@ -48,29 +51,41 @@ export async function reportFixes(
   const amount = attempts.filter(({ fix }) => fix.status !== 'unproven').length;
   const size = `${countWithNoun(amount, 'finding')} in ${countWithNoun(files.length, 'file')}`;
 
+  const changes = files.map(({ path: file, before, after }) => ({
+    target: { file: path.resolve(root, file), shown: shown(file) },
+    before,
+    after,
+  }));
+
   const withFixes = (report: Report) => {
     const json = outcome.json(report, shown) as { readonly findings: readonly Readonly<Record<string, object>>[] };
     const findings = labFindingsOf(report).map(({ finding }, index) => {
       const [own, attempt] = [json.findings[index], attemptAt(finding)];
-      return { finding, json: attempt ? { ...own, [field]: { ...own?.[field], fix: jsonFix(attempt, attempts, shown) } } : own };
+      return {
+        finding,
+        json: attempt ? { ...own, [field]: { ...own?.[field], fix: jsonFix(attempt, attempts, shown, fixing.revealsSecrets) } } : own,
+      };
     });
     return { json, findings };
   };
   const { report, status } = await labRun.report({
     ...outcome,
-    ...(isApplied && { done: `Fixed ${size}.`, ran: typeof outcome.ran === 'string' ? `Before the edits: ${outcome.ran}` : outcome.ran }),
+    ...(isApplied && { done: `Fixed ${size}.` }),
     isReplaced: fixing.printsPatch,
     fold: (all) => withoutFixedFindings(outcome.fold?.(all) ?? all, isFixed),
-    pretty(remaining, _, colours) {
-      const paragraphs = [
-        ...provenFixParagraphs(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown),
-        ...unprovenFixParagraphs(attempts, colours, shown),
-      ];
+    view(remaining, _, ending) {
+      const view = outcome.view(remaining, shown, ending);
       const isMoved =
         isApplied &&
         remaining.results.some((result) => result.findings.length > 0 && files.some((file) => shown(file.path) === result.path));
-      const moved = isMoved ? [colours.dim('Line numbers are those from before the edits.')] : [];
-      return [...paragraphs, ...moved, outcome.pretty(remaining, shown, colours)].join('\n\n');
+      const hasPatch = isFor('assistant') && changes.length > 0;
+      const opening = [
+        ...provenFixSections(attempts, isApplied ? 'Fixed' : 'Would fix', hasPatch ? undefined : shown),
+        ...unprovenFixSections(attempts, shown, isFor('assistant')),
+        ...(hasPatch ? [patchSection(changes)] : []),
+        { notes: isMoved ? ['Line numbers are those from before the edits.'] : [] },
+      ];
+      return { ...view, opening: [...opening, ...(view.opening ?? [])] };
     },
     json(remaining) {
       const { json, findings } = withFixes(remaining);
@@ -79,20 +94,16 @@ export async function reportFixes(
         ...json,
         findings: findings.map((each) => each.json),
         ...(fixing.writes && { fixed: fixed.map((each) => each.json) }),
-        edits: jsonFiles(files, shown),
+        ...jsonFiles('edits', files, shown, fixing.revealsSecrets),
         proofMs: race.proofMs,
       };
     },
   });
 
   if (fixing.printsPatch) {
-    for (const { path: file, before, after } of files)
-      host.stdout.write(patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after }, host));
-    for (const text of [
-      ...provenFixParagraphs(attempts, 'Would fix', noColours),
-      ...unprovenFixParagraphs(attempts, noColours, shown, true),
-    ])
-      host.note(text);
+    host.stdout.write(patchOf(changes, host, undefined, fixing.revealsSecrets));
+    for (const section of [...provenFixSections(attempts, 'Would fix'), ...unprovenFixSections(attempts, shown, true)])
+      host.note(sectionLines(section).join('\n'));
     host.note(`${report.conclusion}${files.length > 0 ? ` ${applyFixesAdvice(size)}` : ''}`);
   }
   if (fixing.only && chosen.length === 0)

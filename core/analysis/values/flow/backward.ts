@@ -27,6 +27,7 @@ import {
   directDefinitionsOf,
   localCallsOf,
   partOf,
+  resultsOfFunction,
 } from '../data-flow';
 import { listGivenTo, resultOccurrencesOf } from '../result-branches';
 import { callbackArgumentParts, resultParts, returnedBy } from './containers';
@@ -383,7 +384,12 @@ class Tracer<Found> {
   /** Returns the values passed to parameter `index` of a closure or capture, by the calls that receive or apply it. */
   private ofArgument(at: Visit, fun: Expr, index: number): readonly ValuePart[] {
     const { file } = this;
-    const takers = resultOccurrencesOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
+    // A closure that a helper returns is used where the helper is called.
+    const def = functionClauseOf(file, fun)?.def;
+    const built = def && resultsOfFunction(def).includes(fun) ? localCallsOf(file, def) : [];
+    if (built.length > this.writers) return this.endAtTooManyWriters(at);
+    const uses = (built.length > 0 ? built : [fun]).flatMap((each) => resultOccurrencesOf(file, each));
+    const takers = uses.flatMap((use) => parentOf(file, use) ?? []);
     return takers.flatMap((taker) => {
       if (taker.kind === 'match' || taker.kind === 'block') return [];
       if (taker.kind === 'apply') return withPath([taker.args[index]], at.path);
@@ -418,8 +424,9 @@ class Tracer<Found> {
       if (index === def.arity - 1) return this.ofPlace(at, { kind: 'state', module, name: '' }, path);
       return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? messageTagOf(at.e) : '?'}` }, path);
     }
-    if (calls.length > this.writers) return this.endAtTooManyWriters(at);
-    const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
+    const allCaptures = capturesOf(file, def);
+    if (Math.max(calls.length, allCaptures.length) > this.writers) return this.endAtTooManyWriters(at);
+    const captures = allCaptures.filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
     const captured = captures.flatMap((capture) => {
       const position = argumentPositionOf(def, index, capture.arity);
       return position < 0 ? withPath([def.defaults.get(index)], path) : this.ofArgument(at, capture, position);

@@ -4,7 +4,7 @@ import { type FileFacts, findFunction, findModule } from '../../../elixir/facts'
 import { type Call, calledName, type Expr, pairsOf } from '../../../elixir/ir';
 import { isMulti } from '../../../libraries/ecto';
 import { hasAnyEffect } from '../../../libraries/functions';
-import { definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
+import { calledFunction, definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
 import {
   accessPathOf,
   isWildcard,
@@ -20,10 +20,16 @@ import {
 /** Returns the result expressions of a callback argument, or the argument itself if it cannot be resolved. */
 export function returnedBy(file: FileFacts, given: Expr | undefined): readonly Expr[] {
   const fun = given?.kind === 'variable' ? definitionOf(file, given) : given;
-  if (fun?.kind === 'fn') return fun.clauses.flatMap(({ body }) => resultsOf(body));
-  const module = fun?.kind === 'capture' ? findModule(file, fun.module) : undefined;
-  const def = module && fun?.kind === 'capture' ? findFunction(module, fun.name, fun.arity) : undefined;
-  return def ? resultsOfFunction(def) : fun ? [fun] : [];
+  const built = fun?.kind === 'call' ? resultsOfFunction(calledFunction(file, fun)) : [];
+  const isBuilder = built.length > 0 && built.every(({ kind }) => kind === 'fn' || kind === 'capture');
+  return (isBuilder ? built : fun ? [fun] : []).flatMap((each) => resultsOfCallback(file, each));
+}
+
+function resultsOfCallback(file: FileFacts, fun: Expr): readonly Expr[] {
+  if (fun.kind === 'fn') return fun.clauses.flatMap(({ body }) => resultsOf(body));
+  const module = fun.kind === 'capture' ? findModule(file, fun.module) : undefined;
+  const def = module && fun.kind === 'capture' ? findFunction(module, fun.name, fun.arity) : undefined;
+  return def ? resultsOfFunction(def) : [fun];
 }
 
 /** Matches functions whose result has all or some of the items of their first argument. */
@@ -184,7 +190,8 @@ function multiResultParts(file: FileFacts, call: Call, path: Selectors): readonl
   if (/^(?:merge|append|prepend)$/.test(call.name)) return withPath([multi, ...returnedBy(file, name)], path);
   if (path[0] === 'step') {
     if (call.name === 'put') return withPath([value], path.slice(1));
-    return call.name === 'run' && call.args.length === 3 ? withPath(returnedBy(file, value), ['1/2:ok', ...path.slice(1)]) : undefined;
+    const results = call.name === 'run' ? resultsOfStep(file, call) : undefined;
+    return results && withPath(results, ['1/2:ok', ...path.slice(1)]);
   }
   const place = pathForKey(name && definitionOf(file, name));
   const rest = stripPathPrefix(place, path);
@@ -192,6 +199,14 @@ function multiResultParts(file: FileFacts, call: Call, path: Selectors): readonl
     ...(rest && place !== mapValuesPath && !isWildcard(path) ? [] : withPath([multi], path)),
     ...withPath([rest && call], ['step', ...(rest ?? [])]),
   ];
+}
+
+/** Returns the results of the function that `Ecto.Multi.run` is given, as a closure or as a module, a name and arguments. */
+export function resultsOfStep(file: FileFacts, { args: [, , fun, name, args] }: Call): readonly Expr[] | undefined {
+  if (!name) return fun && returnedBy(file, fun);
+  const module = fun?.kind === 'alias' ? findModule(file, fun.name) : undefined;
+  const def = module && name.kind === 'atom' && args?.kind === 'list' ? findFunction(module, name.value, args.items.length + 2) : undefined;
+  return def && resultsOfFunction(def);
 }
 
 /** Returns the values that a higher-order call passes as argument `index` of its callback. Undefined for an unknown function. */

@@ -8,6 +8,7 @@ import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
 import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
 import { lifeline } from '../../../libraries/oban';
 import { type DrainKind, drains, endpoint, jobsChild, webServers } from '../../../libraries/web-servers';
+import { productionSettingsOf } from '../../../project/config';
 import { environmentBit, environmentsAt, isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
@@ -24,7 +25,7 @@ export interface Drain {
 /** Returns the project's drain timeouts, longest first. Skips those that are only known at run time. */
 export function drainsOf(project: ProjectFacts): readonly Drain[] {
   const inCode = project.code.gather([/shutdown_(?:grace_period|timeout)|[dD]rainer/], drainSettingsIn);
-  const production = project.config.filter(isInProduction);
+  const production = productionSettingsOf(project.config);
   const found = drains.flatMap(({ of, name, key, within, byDefault }): readonly Drain[] => {
     const entries = production.filter(({ keys }) => keys.at(-1) === key && (within?.includes(keys.at(-2) ?? '') ?? keys.length === 2));
     const configured = [...groupBy(entries, ({ app, keys }) => `${app} ${keys.join()}`).values()]
@@ -45,10 +46,10 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
 /** Whether work interrupted by the drain timeout is retried later. True for jobs if Oban's Lifeline is configured. */
 export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
   of === 'jobs' &&
-  config.some(
-    (entry) =>
-      isInProduction(entry) &&
-      (entry.keys[1] === lifeline.key || [...descendants(entry.value)].some((e) => e.kind === 'alias' && e.name.endsWith('Lifeline'))),
+  productionSettingsOf(config).some(
+    ({ keys, value }) =>
+      keys[1] === lifeline.key ||
+      (keys.length > 1 && [...descendants(value)].some((e) => e.kind === 'alias' && e.name.endsWith('Lifeline'))),
   );
 
 /** Returns the setting's numeric value. For an environment variable, uses its default unless a deployment file mentions the variable. */

@@ -4,7 +4,8 @@ import { defineFlow } from '../../../analysis/solver/flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import type { Selectors } from '../../../analysis/values/flow/parts';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
+import { mayExcludeStrings } from '../../../analysis/values/type-tests';
+import type { FileFacts } from '../../../elixir/facts';
 import { calledName, type Expr, isAtom, isTextLike } from '../../../elixir/ir';
 import { configIn, effectiveSettingOf } from '../../../project/config';
 import type { ProjectFacts } from '../../../project/project';
@@ -35,7 +36,7 @@ const stringNameFlow = defineFlow<'string' | NodeNameSetting>('node names as str
   crosses: ['result', 'caller'],
   stopAt(file, e) {
     const clauses = parameterAt(file, e)?.owner.def.clauses ?? [];
-    return clauses.length > 1 || (e.kind === 'variable' && hasTypeCheck(functionClauseOf(file, e) ?? file, file));
+    return clauses.length > 1 || mayExcludeStrings(file, e);
   },
   from: (file, e, path) => (createsStrings(e, path) ? 'string' : settingRead(file, e, path)),
   through: (_file, e) => (isAtom(e, 'nil') ? [] : undefined),
@@ -64,11 +65,6 @@ function settingRead(file: FileFacts, e: Expr, path: Selectors): NodeNameSetting
   const isFallbackMixed = read.fallback !== undefined && stringNameFlow.into(file, read.fallback.expr, undefined, path).ends.size > 0;
   return { app: read.source.app, keys: [read.source.key, ...inner.map((key) => key.slice(1))], shape, isFallbackMixed };
 }
-
-/** Whether the code calls `is_atom` or `is_binary`. Such code is assumed to convert strings itself. */
-const hasTypeCheck = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
-  exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
-);
 
 const stringOriginsOfConfigIn = (file: FileFacts) =>
   configIn(file).map(({ range, value }) => ({

@@ -4,8 +4,9 @@ import { type FileFacts, textOf } from '../../../elixir/facts';
 import { hyparviewKeys, oldHyparviewKeys, partisanManagerFor, partisanManagers } from '../../../libraries/partisan';
 import { replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
-import { addItems, removeItem } from '../../../lint/edits/lists';
+import { removeItem } from '../../../lint/edits/lists';
 import type { Fix, Suggestion } from '../../../lint/rule';
+import { insertItems } from '../../../project/additions/items';
 import type { ConfigEntry } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
 import { valueName } from '../analysis/partisan';
@@ -44,7 +45,7 @@ export function moveAllUnderHyparview(file: FileFacts, entries: readonly ConfigE
 export const isWrittenAsKeywordPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
 
 export const suggestRemoveSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
-  suggestFix('Remove this setting', ...(isWrittenAsKeywordPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
+  suggestFix('Remove this setting', ...(isWrittenAsKeywordPair(file, entry) ? [removeItem(file, entry.range)] : []));
 
 /** Moves one key into the `hyparview:` list, creating the list if needed. */
 export function suggestMoveUnderHyparview(
@@ -60,7 +61,7 @@ export function suggestMoveUnderHyparview(
   const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
   if (list && list.kind !== 'list') return [];
   const edits = list
-    ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
+    ? [insertItems(file.text, list, [pair]), removeItem(file, entry.range)]
     : [replace(entry.range, `hyparview: [${pair}]`)];
   return suggestFix('Move it under hyparview:', ...edits);
 }

@@ -10,16 +10,15 @@ import { packageOf } from '../../../libraries/functions';
 import { baseNames, strategies, supervisor } from '../../../libraries/libcluster';
 import { withConflicts } from '../../../lint/conflicts';
 import { replace } from '../../../lint/edits/basic';
-import { addChildren, childConflictsOf } from '../../../lint/edits/children';
+import { addChild } from '../../../lint/edits/children';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
-import { addItemAfter, addItems, editIn, removeItem } from '../../../lint/edits/lists';
+import { removeItem } from '../../../lint/edits/lists';
 import type { PlaceholderValue } from '../../../lint/edits/settings';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { insertItems } from '../../../project/additions/items';
-import { dependencyCode } from '../../../project/additions/mix-options';
-import type { DependencyList } from '../../../project/missing-packages';
+import { insertAfter, insertItems } from '../../../project/additions/items';
+import { dependencyCode, insertDependencies } from '../../../project/additions/mix-options';
 import { appAt, type ProjectFacts } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import type { Label } from '../../../text/labels';
@@ -33,8 +32,8 @@ function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
 /** Adds pairs under `config:`, and `config:` itself where it is missing. */
 function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly string[]): TextEdit | undefined {
   const list = configOf(file, topology);
-  if (topology.config) return list && addItems(file.text, list, pairs);
-  return topology.strategy && addItemAfter(file.text, topology.strategy.range, `config: [${pairs.join(', ')}]`);
+  if (topology.config) return list && insertItems(file.text, list, pairs);
+  return topology.strategy && insertAfter(file.text, topology.strategy, `config: [${pairs.join(', ')}]`);
 }
 
 /**
@@ -101,7 +100,7 @@ export function suggestStringValue(file: FileFacts, entry: Entry, project: Proje
 export function suggestRemoveKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
   return suggestFix(
     'Remove this key',
-    ...(parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...removeUnusedCode(file, [entry])] : []),
+    ...(parentOf(file, entry)?.kind === 'list' ? [removeItem(file, entry.range), ...removeUnusedCode(file, [entry])] : []),
   );
 }
 
@@ -116,7 +115,7 @@ export function suggestMoveIntoConfig(file: FileFacts, topology: TopologyExpr, p
   if (keywordPair(configOf(file, topology), name)) return suggestRemoveKey(file, pair);
   const code = `${name}: ${codeOf(file, pair.value.range)}`;
   const edits = topology.config
-    ? [addToConfig(file, topology, [code]), removeItem(file.text, pair.range)]
+    ? [addToConfig(file, topology, [code]), removeItem(file, pair.range)]
     : [replaceCode(file, pair.range, `config: [${code}]`)];
   return suggestFix('Move it under config:', ...edits);
 }
@@ -125,7 +124,7 @@ export function suggestMoveIntoConfig(file: FileFacts, topology: TopologyExpr, p
 export function suggestMoveOutOfConfig(file: FileFacts, topology: TopologyExpr, entry: Expr, name: string): readonly Suggestion[] {
   const { strategy, options } = topology;
   if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return suggestRemoveKey(file, entry);
-  const edits = [addItemAfter(file.text, strategy.range, codeOf(file, entry.range)), removeItem(file.text, entry.range)];
+  const edits = [insertAfter(file.text, strategy, codeOf(file, entry.range)), removeItem(file, entry.range)];
   return suggestFix('Move it out of config:', ...edits);
 }
 
@@ -184,9 +183,11 @@ export function suggestClusterSupervisor(project: ProjectFacts): readonly Sugges
 }
 
 /** Adds a strategy's package. Also starts the supervisor if the project lacks it, and `isConfigured` says that it would find the topology. */
-export function suggestPackage(project: ProjectFacts, name: string, list: DependencyList, isConfigured: boolean): readonly Suggestion[] {
+export function suggestPackage(project: ProjectFacts, name: string, isConfigured: boolean): readonly Suggestion[] {
   const item = dependencyCode({ name, requirement: `${packageOf(name)?.requirement}` });
-  const dependency = editIn(project, 'mix.exs', (text) => insertItems(text, list, [item]));
+  const mix = project.sources.at('mix.exs')?.facts();
+  const place = mix && insertDependencies(mix, [item]);
+  const dependency = place && !place.doubt ? { ...place.edit, path: 'mix.exs' } : undefined;
   // Under a plain supervisor, the Postgres strategy stops the application in a database outage.
   const startsToo = isConfigured && name !== 'libcluster_postgres' && !project.code.mentions(supervisor);
   const label = { title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' };
@@ -201,8 +202,8 @@ function suggestWithSupervisor(
   label: Label,
   ...others: readonly (SuggestedEdit | undefined)[]
 ): readonly Suggestion[] {
-  const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
+  const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '');
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
-  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
-  return withConflicts(childConflictsOf(project, app), suggestFix(label, ...others, child));
+  const child = addChild(project, app, (namespace) => `{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`);
+  return child ? withConflicts(child.conflicts, suggestFix(label, ...others, child.edit)) : [];
 }

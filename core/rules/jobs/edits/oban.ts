@@ -5,8 +5,9 @@ import { descendants, type Expr } from '../../../elixir/ir';
 import { hasServiceKeys } from '../../../libraries/oban';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
-import { addItems, addSettingAfter, editIn } from '../../../lint/edits/lists';
+import { addSettingAfter, editIn } from '../../../lint/edits/lists';
 import type { Suggestion } from '../../../lint/rule';
+import { insertItems } from '../../../project/additions/items';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { isDisabled, isSetting, type Worker } from '../analysis/oban';
 
@@ -34,7 +35,10 @@ export function lifelineSuggestions(
   // 40 minutes times 1.5 gives at least the plugin's default of one hour.
   const slowest = Math.max(40 * 60_000, ...workers.map(({ timeout }) => timeout?.milliseconds ?? 0));
   const options = `rescue_after: ${rescueAfterCode(slowest)}`;
-  const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, ${options}}`;
+  // With a bare module a list is no keyword list, so it would replace the plugins that it has merged with.
+  const isMerged = settings.filter(isSetting('plugins')).length > 1;
+  const dynamic = isMerged ? '{Oban.Pro.Plugins.DynamicLifeline, []}' : 'Oban.Pro.Plugins.DynamicLifeline';
+  const plugin = isPro ? dynamic : `{Oban.Plugins.Lifeline, ${options}}`;
   const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
   if (disabled) {
     const edit = { path: disabled.path, ...replace(disabled.value.range, `[${options}]`) };
@@ -45,7 +49,7 @@ export function lifelineSuggestions(
   const addTo = (list: ConfigEntry) => {
     const { path, value } = list;
     if (value.kind !== 'list') return [];
-    return [key ? addSettingAfter(project, list, key) : editIn(project, path, (text) => addItems(text, value, [plugin]))];
+    return [key ? addSettingAfter(project, list, key) : editIn(project, path, (text) => insertItems(text, value, [plugin]))];
   };
   const edits = lists.length === 0 ? [queues && addSettingAfter(project, queues, key ?? `plugins: [${plugin}]`)] : lists.flatMap(addTo);
   return suggestFix(
@@ -62,7 +66,7 @@ export function laterRescueSuggestions(file: FileFacts, options: Expr, given: Ex
   const title = 'Raise rescue_after above the longest timeout';
   const period = rescueAfterCode(slowest, given?.kind === 'tuple');
   if (given) return suggestFix(title, replace(given.range, period));
-  if (options.kind === 'list') return suggestFix(title, addItems(file.text, options, [`rescue_after: ${period}`]));
+  if (options.kind === 'list') return suggestFix(title, insertItems(file.text, options, [`rescue_after: ${period}`]));
   const isBare = options.kind === 'alias' && parentOf(file, options)?.kind === 'list';
   return isBare ? suggestFix(title, insertAt(options.range.start, '{'), insertAt(options.range.end, `, rescue_after: ${period}}`)) : [];
 }

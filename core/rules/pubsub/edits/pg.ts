@@ -8,12 +8,13 @@ import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { withConflicts } from '../../../lint/conflicts';
 import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { replace } from '../../../lint/edits/basic';
-import { addChildren, childConflictsOf } from '../../../lint/edits/children';
-import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
+import { type AddedChild, addChild } from '../../../lint/edits/children';
+import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import { withoutOwnPath } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { defaultTimeout } from '../../../lint/edits/settings';
-import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import type { Suggestion } from '../../../lint/rule';
 import { appAt, type ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
@@ -21,17 +22,18 @@ import type { TextEdit } from '../../../text/positions';
  * Adds `scope`, or the default one, as a supervisor child. The `start_pg` setting only works in a release: under Mix the kernel starts before the
  * config is read.
  */
-function startScopeEdit(file: FileFacts, project: ProjectFacts, scope?: string): SuggestedEdit | undefined {
+function startScopeEdit(file: FileFacts, project: ProjectFacts, scope?: string): AddedChild | undefined {
   const child = `%{id: ${scope ? `{:pg, ${scope}}` : ':pg'}, start: {:pg, :start_link, [${scope ?? ''}]}}`;
-  const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => [child]);
-  return edit && withEditPath(file, edit.path ?? file.path, replace(edit.range, edit.newText));
+  return addChild(project, appAt(project.apps, file.path), () => child);
 }
 
 export function startScopeSuggestions(file: FileFacts, project: ProjectFacts, scope?: string): Attempt {
-  const edit = startScopeEdit(file, project, scope);
+  const { edit, conflicts = [] } = startScopeEdit(file, project, scope) ?? {};
   if (!edit) return noEdit("Netsplit finds no list of children in the application's `start/2`, to which it could add the scope.");
-  const conflicts = childConflictsOf(project, appAt(project.apps, file.path)?.name);
-  return withConflicts(conflicts, suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, edit));
+  return withConflicts(
+    conflicts,
+    suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, ...withoutOwnPath(file.path, [edit])),
+  );
 }
 
 /**
@@ -45,7 +47,7 @@ export function pg2MigrationSuggestions(file: FileFacts, calls: readonly Call[],
   const label = scope
     ? { title: 'Use :pg, and start its default scope' }
     : { title: 'Use :pg', caveat: 'Its default scope has to be running.' };
-  return suggestFix(label, ...edits, ...(scope ? [scope] : []));
+  return withConflicts(scope?.conflicts ?? [], suggestFix(label, ...edits, ...withoutOwnPath(file.path, scope ? [scope.edit] : [])));
 }
 
 function pg2ToPgEdit(file: FileFacts, call: Call): TextEdit | undefined {

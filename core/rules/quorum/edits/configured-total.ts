@@ -3,6 +3,7 @@
 import { halfThresholdOf } from '../../../analysis/nodes/quorum';
 import { askedNodesOf } from '../../../analysis/nodes/quorum-replies';
 import { shrinkageOf, shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { bindingCreatedBy, bindingOf, bindingsUsedIn, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { arithmeticOperationOf } from '../../../analysis/values/evaluation/functions';
@@ -11,7 +12,7 @@ import { containsKind, type Expr } from '../../../elixir/ir';
 import { type Attempt, noEdit } from '../../../lint/edits/attempt';
 import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
-import { removeUnusedCode } from '../../../lint/edits/leftovers';
+import { removeUnusedCode, withRemovedEffects } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -31,13 +32,14 @@ export function configuredTotalSuggestions(file: FileFacts, total: Expr, project
   const reader =
     open && addFunction(file, total, `# Only a node without distribution is alone.\n${privateFunction(name, `if ${branches}`)}`);
   const codes = sizes.map(({ code, needsVariable }) => (!needsVariable ? code : reader ? `${name}()` : `if(${branches})`));
-  return suggestWithClusterSize(
+  const suggestions = suggestWithClusterSize(
     open ?? sizes[0],
     { title: 'Compute the quorum from the configured cluster size' },
     ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), codes[index] ?? '')),
     ...removeUnusedCode(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
     ...(reader ? [reader] : []),
   );
+  return withRemovedEffects(codeAround(file, project), file, suggestions);
 }
 
 /** Counts the nodes that the multicall `replies` is given, if they are a fixed list that is in scope at `total`. */
@@ -53,10 +55,11 @@ export function askedTotalSuggestions(
   const isRebound = exprsIn(file, clause).filter((e) => names.includes(bindingCreatedBy(file, e)?.name ?? '')).length > names.length;
   if (isRebound || shrinkageOf(file, nodes, project?.code)) return [];
   const count = isOnlyUse(file, total) ? definitionOf(file, total, 1) : total;
-  return suggestFix(
+  const suggestions = suggestFix(
     { title: 'Compute the quorum from the nodes that were asked', caveat: 'That list must include the members that are down.' },
     replaceCode(file, count.range, `length(${codeOf(file, nodes.range)})`),
   );
+  return withRemovedEffects(codeAround(file, project), file, suggestions);
 }
 
 /** Returns the range of `e` including any grouping parentheses, which the replacement does not need. */

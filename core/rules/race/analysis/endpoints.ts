@@ -11,6 +11,7 @@ import {
   stepAt,
 } from '../../../analysis/calls/call-graph';
 import { someCallPath } from '../../../analysis/solver/call-paths';
+import { registerDerive } from '../../../analysis/sources/file-queries';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../../analysis/summaries/summary';
@@ -61,6 +62,7 @@ const routesIn = (file: FileFacts) =>
       ),
     ],
   }));
+registerDerive(routesIn);
 
 export interface EndpointRoutes {
   readonly module: string;

@@ -47,7 +47,8 @@ export function worstRepeatedEffect(
   project: ProjectFacts | undefined,
 ): RepeatedEffect | undefined {
   const { update, test, guarded, row } = transition;
-  const start = Math.max(test.range.start, guarded.range.start);
+  // The check of an earlier step of a Multi may be in a function further down.
+  const start = test.range.start < guarded.range.end ? Math.max(test.range.start, guarded.range.start) : guarded.range.start;
   const afterCheck = noticed.filter(({ at }) => at.range.start >= start && at.range.end <= guarded.range.end);
   const all = firstUpTo(afterCheck, maxEffectsPerCheck, 'effects after a check', noteDepth).filter(({ at, isSum }) => {
     if (at === update) return !isSum;

@@ -5,8 +5,11 @@ import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
 import { alwaysAborts, stepsMatchedAt } from '../../../analysis/values/control-dependence';
 import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values/data-flow';
+import { traceBack, type Visit } from '../../../analysis/values/flow/backward';
+import { resultsOfStep } from '../../../analysis/values/flow/containers';
+import { withPath } from '../../../analysis/values/flow/parts';
 import { ancestorPairsOf, ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
-import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
+import { type Block, type Call, type Clause, calledName, descendants, type Expr, type If, tagOf } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { readsOneRow } from './commits';
@@ -33,12 +36,17 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
     for (const { row, changes } of updatesBy(file, update, project)) {
       if (!row) continue;
       const tests = changes.length > 0 ? [...testsBefore(file, update, row)] : [];
+      const trace = changes.length > 0 && file.calls.has('Ecto.Multi.run') ? traceBack(file, {}, [[row, []]]).visits : [];
+      const stepTests = testsOfEarlierSteps(file, update, trace);
+      const isRowOfSteps = ({ id = -1 }: Reference): boolean => sharesOrigin(file, file.byId[id], trace);
       for (const { field, text } of changes) {
         const isRow = ({ id }: Reference): boolean => id !== undefined && sameValue(file, file.byId[id] as Expr, row);
         // In a query condition, treat any variable as the row.
         const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
         const ends = falsificationTestFor(file, project, field, text);
-        const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
+        const test =
+          tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow))) ??
+          stepTests.find(({ demand }) => ends(demand, isRowOfSteps));
         if (test) return [{ row, update, field, value: text, ...test }];
       }
     }
@@ -94,12 +102,28 @@ function falsificationTestFor(file: FileFacts, project: ProjectFacts | undefined
 export const isFalsifiedBy = (file: FileFacts, condition: Expr, field: string, set: string | undefined): boolean =>
   falsificationTestFor(file, undefined, field, set)(rowConditionOf(file, condition, true), () => true, 0);
 
-/** Yields the checks that the row passes before the update, innermost first. */
-function* testsBefore(
-  file: FileFacts,
-  update: Call,
-  row: Expr,
-): Iterable<Pick<Transition, 'test' | 'guarded' | 'read'> & { demand: RowCondition }> {
+type RowTest = Pick<Transition, 'test' | 'guarded' | 'read'> & { readonly demand: RowCondition };
+
+/** Returns the checks of the `Ecto.Multi.run` steps that a row comes through. A step that succeeds in several ways guarantees none. */
+function testsOfEarlierSteps(file: FileFacts, update: Call, trace: readonly Visit[]): readonly RowTest[] {
+  const steps = new Set(trace.flatMap(({ e }) => (e.kind === 'call' && calledName(e) === 'Ecto.Multi.run' ? e : [])));
+  const guarded = functionClauseOf(file, update)?.clause ?? update;
+  return [...steps].flatMap((step) => {
+    const [success, other] = (resultsOfStep(file, step) ?? []).filter((result) => tagOf(result) !== 'error');
+    const value = success?.kind === 'tuple' && tagOf(success) === 'ok' && !other ? success.items[1] : undefined;
+    const tests = success && value ? [...testsBefore(file, success, value)] : [];
+    return tests.flatMap(({ test, demand, read }) => (read ? [] : { test, demand, guarded }));
+  });
+}
+
+/** Whether the value of `e` comes from the same place as the traced one. */
+const sharesOrigin = (file: FileFacts, e: Expr | undefined, trace: readonly Visit[]): boolean =>
+  traceBack(file, {}, withPath([e], [])).visits.some((own) =>
+    trace.some((other) => other.e === own.e && other.path.join() === own.path.join()),
+  );
+
+/** Yields the checks that the row passes before `update` runs, innermost first. */
+function* testsBefore(file: FileFacts, update: Expr, row: Expr): Iterable<RowTest> {
   for (const { branch, within } of branchesAround(file, update)) {
     for (const [test, demand] of rowTestsOfBranch(file, branch, within, update))
       yield { test, demand, guarded: branch.kind === 'with' ? branch : within };
@@ -133,7 +157,7 @@ function* testsBefore(
     if (test.kind !== 'field') yield { test, guarded, read, demand: rowConditionOf(file, test, true) };
 }
 
-function* rowTestsOfBranch(file: FileFacts, branch: Expr, within: Expr, update: Call): Iterable<readonly [Expr, RowCondition]> {
+function* rowTestsOfBranch(file: FileFacts, branch: Expr, within: Expr, update: Expr): Iterable<readonly [Expr, RowCondition]> {
   if (branch.kind === 'if') yield [branch.condition, rowConditionOf(file, branch.condition, within === branch.consequent)];
   for (const e of branch.kind === 'with' ? branch.steps : []) {
     if (e.kind === 'arrow' && e.range.end <= update.range.start) yield [e, matchCondition(file, e.pattern, e.value)];

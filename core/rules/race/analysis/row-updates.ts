@@ -21,11 +21,21 @@ import {
   resultsOfFunction,
   sameValue,
 } from '../../../analysis/values/data-flow';
-import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { type Flow, parameterAt, type TraceEnd, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
-import { callsIn, callsTo, collect, type FileFacts, type FunctionDef, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
+import {
+  callsIn,
+  callsTo,
+  collect,
+  type FileFacts,
+  type FunctionDef,
+  functionClauseOf,
+  groupBy,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, type Field, pairsOf, stringValue } from '../../../elixir/ir';
 import { ectoFunctions, isMulti } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
@@ -61,7 +71,9 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
         if (!row || !sum || !addsToRow || (isHanded && (!value || !isRunByMany(code, file, update)))) return [];
         const source = loadingCallOf(code, file, row);
         const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
-        return source || isHanded || isPassedIn(file, row) || isAssociation(file, row) ? { update, row, ...sum, value, read } : [];
+        return source || isHanded || isPassedIn(file, row) || isAssociation(file, row) || isAssociationOfStep(file, row)
+          ? { update, row, ...sum, value, read }
+          : [];
       }),
     );
   });
@@ -119,7 +131,9 @@ const passesSpendableSum = (file: FileFacts, { args }: Call): boolean =>
 export function loadingCallOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
   const reads = (call: Call): boolean => {
     if (isRepoCall(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
-    return calledName(call) === 'Ecto.Multi.one' || leadsToEffect(code, { calls: calledName(call) }, rowReadEffects, 1);
+    // A function that builds the step of a Multi usually leaves the query to a getter.
+    const hops = calledName(parentOf(file, call) ?? call) === 'Ecto.Multi.run' ? 2 : 1;
+    return calledName(call) === 'Ecto.Multi.one' || leadsToEffect(code, { calls: calledName(call) }, rowReadEffects, hops);
   };
   const from: Flow<Call>['from'] = (_, e, [part = '']) => e.kind === 'call' && !/^(?:item$|\.)/.test(part) && reads(e) && e;
   const through: Flow<Call>['through'] = (_, e, path) =>
@@ -129,10 +143,16 @@ export function loadingCallOf(code: Code, file: FileFacts, row: Expr): Call | un
 
 /**
  * Returns the expressions that may have loaded the row: calls, and anonymous function parameters, since an `Ecto.Multi` step receives rows
- * from earlier steps.
+ * from earlier steps. If `update` is a step whose function is defined elsewhere, that function stands for its parameters.
  */
-export const possibleRowSourcesOf = (file: FileFacts, row: Expr): readonly Expr[] =>
-  [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
+export const possibleRowSourcesOf = (file: FileFacts, row: Expr, update?: Call): readonly Expr[] =>
+  update && isStepDefinedElsewhere(file, update, row)
+    ? update.args.slice(2, 3)
+    : [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
+
+/** Whether the update is a step of a Multi, and a function outside its clause builds the changeset of the row. */
+export const isStepDefinedElsewhere = (file: FileFacts, update: Call, row: Expr): boolean =>
+  isMulti(update) && functionClauseOf(file, row) !== functionClauseOf(file, update);
 
 /**
  * Whether the row comes from a parameter or field. It is then assumed to be loaded from the database, since code rarely increments a newly
@@ -144,8 +164,19 @@ const isPassedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, 
 const isAssociation = (file: FileFacts, row: Expr): boolean =>
   resolveUpToLoad(file, row).kind === 'field' &&
   originsOf(file, row).some(
-    (origin) => origin.kind === 'call' && origin.path.at(-1)?.step === 'key' && !/^(?:insert|create|transact|new)/.test(origin.at.name),
+    (origin) => origin.kind === 'call' && origin.path.at(-1)?.step === 'key' && !buildingCallPattern.test(origin.at.name),
   );
+
+/** Whether an earlier step of an `Ecto.Multi` returns the row as an association, as in `{:ok, user.wallet}`, of a row that is not new. */
+function isAssociationOfStep(file: FileFacts, row: Expr): boolean {
+  if (!file.calls.has('Ecto.Multi.run')) return false;
+  const { visits, ends } = traceBack(file, {}, [[row, []]]);
+  const isOfStoredRow = ({ at: { e, path } }: TraceEnd): boolean =>
+    e.kind === 'call' && path[0]?.startsWith('.') === true && !buildingCallPattern.test(e.name);
+  return visits.some(({ path }) => path[0] === 'step') && ends.some(isOfStoredRow);
+}
+
+const buildingCallPattern = /^(?:insert|create|transact|new)/;
 
 /** Returns the field that a call adds to or subtracts from, in any row other than `row`. */
 export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, project: ProjectFacts | undefined): Addition | undefined {

@@ -52,7 +52,7 @@ export const schemasDefinedIn = (file: FileFacts) =>
       isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
       hasKeyFields: parts.some(({ args }) => isAtom(keywordValue(args.at(-1), 'primary_key'), 'true')),
       fields: parts.flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
-      hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
+      stamp: stamps && stampOf(options),
       /** The fields whose column has another name. */
       renamed: parts.flatMap(({ args }) => {
         const [field, column] = [args[0], keywordValue(args.at(-1), 'source')];
@@ -62,6 +62,13 @@ export const schemasDefinedIn = (file: FileFacts) =>
       unloaded: parts.filter(isUnloaded).flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
     };
   });
+
+/** What `Repo.update` sets by these options of `timestamps`. `custom` is a field with another name, or with a value of its own. */
+function stampOf(options: readonly (Expr | undefined)[]): 'updated_at' | 'custom' | undefined {
+  const [name, generator] = ['updated_at', 'autogenerate'].map((key) => options.map((each) => keywordValue(each, key)).find(Boolean));
+  if (isAtom(name, 'false')) return undefined;
+  return generator || (name && !isAtom(name, 'updated_at')) ? 'custom' : 'updated_at';
+}
 
 /** The project's schemas with a table that have this field. */
 export const schemasWithField = (code: Code, field: string) =>

@@ -8,6 +8,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { withConflicts } from '../../../lint/conflicts';
 import { replace } from '../../../lint/edits/basic';
 import {
   codeOf,
@@ -19,6 +20,7 @@ import {
   replaceCode,
   suggestFix,
 } from '../../../lint/edits/code';
+import { conflictAt } from '../../../lint/edits/places';
 import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
 import { criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
@@ -86,9 +88,10 @@ export function insertNewSuggestions(code: Code, file: FileFacts, found: Conditi
     const range = codeRangeOf(absent);
     const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
     const attempt = ifInsertNewCode(file, insert, codeOf(file, range, [without]), retry);
-    return suggestFix(
-      { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
-      replaceCode(file, range, attempt),
+    const advice = 'This would run before the work, so if the work fails, the row stays and no caller repeats it. Delete the row then.';
+    return withConflicts(
+      [conflictAt(file, insert, advice)],
+      suggestFix('Insert with :ets.insert_new before the work', replaceCode(file, range, attempt)),
     );
   }
   if (isRunByMany(code, file, insert) || otherWriterOf(code, file, insert, (choice ?? absent).range)) return [];

@@ -16,6 +16,7 @@ import type { Conflict, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
 import { changesOf, fieldReadAt, mayBeNilAt } from '../analysis/row-names';
+import { isStepDefinedElsewhere } from '../analysis/row-updates';
 import { type LockAttempt, type LockContext, notEcto } from './lock-context';
 import { enclose } from './lock-section';
 import { hasUnseenEffect, transactionConflictsOf } from './locking/conflicts';
@@ -36,6 +37,8 @@ export function* reloads(context: LockContext, project: ProjectFacts | undefined
     );
   if (usesEctoRepo(scene, module) && [2, 3].some((arity) => originOfFunction(scene, module, 'get!', arity) === 'other'))
     return yield conflictAt(file, use.update, 'The Repo overrides `get!`, so a reload through it may take no lock.');
+  if (writes.some(({ update, row }) => isStepDefinedElsewhere(file, update, row)))
+    return yield conflictAt(file, use.update, 'Another function builds this step, so the lock belongs in the step that reads the row.');
   const rows: Reload[] = [];
   for (const write of writes) {
     const reload = reloadOf(file, project, write);

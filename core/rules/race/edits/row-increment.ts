@@ -4,8 +4,9 @@ import { isPureCall } from '../../../analysis/stores/backing';
 import { isRepoCall } from '../../../analysis/stores/store-calls';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { boundTo } from '../../../analysis/values/bindings';
-import { dependenciesOf, sameValue } from '../../../analysis/values/data-flow';
+import { dependenciesOf, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
+import { originsOf } from '../../../analysis/values/origins';
 import { isResultUsed, statementConsistsOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
@@ -23,6 +24,7 @@ import {
   type Variable,
   valueOfPair,
 } from '../../../elixir/ir';
+import { withConflicts } from '../../../lint/conflicts';
 import { appendItem } from '../../../lint/edits/basic';
 import {
   assignmentCode,
@@ -35,14 +37,16 @@ import {
   suggestFix,
 } from '../../../lint/edits/code';
 import { leavesUnusedVariable, removeUnusedCode } from '../../../lint/edits/leftovers';
-import { freshName } from '../../../lint/edits/names';
+import { freshName, isReboundBefore } from '../../../lint/edits/names';
 import { wrapArgumentInCall } from '../../../lint/edits/pipes';
+import { conflictAt } from '../../../lint/edits/places';
 import { caseCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
 import { fieldOf, type Guard, guardOf, readsField, type UnguardedIncrement } from '../analysis/row-checks';
 import type { FieldUpdate } from '../analysis/row-updates';
+import { schemasWithField } from '../analysis/schemas';
 import { queryMacro, schemaOfRow } from './ecto-query';
 import { signedAmountCode } from './update-counter';
 
@@ -62,7 +66,7 @@ export function rowIncrementSuggestions(
   const code = codeAround(file, project);
   const change = singleFieldChangeOf(file, fieldUpdate);
   const increment = change && incrementOf(file, change, tests);
-  if (!increment || leavesStaleUse(file, increment)) return [];
+  if (!increment || leavesStaleUse(file, increment) || !canMoveAmount(code, file, increment)) return [];
   const plan = planUpdateAll(code, file, project, increment);
   return plan ? suggestUpdateAll(code, file, plan) : [];
 }
@@ -88,10 +92,14 @@ interface Increment extends SingleFieldChange {
 
 interface UpdateAllPlan extends Increment {
   readonly schema: ReturnType<typeof schemaOfRow>;
+  /** The timestamp that the update sets. `custom` also if the files do not tell. */
+  readonly stamp: 'updated_at' | 'custom' | undefined;
   /** The pattern that receives the update's result. */
   readonly target: Expr | undefined;
   /** Whether the result is used, so that the query must select the new value. */
   readonly isUsed: boolean;
+  /** The fields that the update changes, each with a free variable for its new value. */
+  readonly changed: readonly { readonly name: string; readonly variable: string }[];
   /** The guard as query code; empty without a guard. */
   readonly conditions: string;
 }
@@ -130,18 +138,36 @@ function leavesStaleUse(file: FileFacts, { update, row, field, value, clause, te
   const isStale = (e: Expr) =>
     fieldOf(file, e) === field ? e.kind !== 'field' || sameValue(file, e.subject, row) : e.kind === 'variable' && sameValue(file, e, value);
   const isTested = (e: Expr) => valueOfPair(e, field)?.kind === 'integer';
-  return exprsIn(file, clause).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e));
+  const readsStamp = (e: Expr) => fieldOf(file, e) === 'updated_at' && precedes(file, update, e);
+  return exprsIn(file, clause).some((e) => (isStale(e) || isTested(e) || readsStamp(e)) && !isReplaced(e));
+}
+
+/** Whether the amount means the same in the query. One that is computed from the old value, such as what is left, needs a lock. */
+function canMoveAmount(code: Code, file: FileFacts, { update, row, field, by, guard }: Increment): boolean {
+  const isOtherField = (e: Expr) => e.kind === 'field' && e.name !== field && sameValue(file, e.subject, row);
+  const inputs = reachedFrom([by, ...(guard?.bounds.map(({ right }) => right) ?? [])], (e) => (isOtherField(e) ? [] : inputsOf(file, e)));
+  if ([...inputs].some((e) => sameValue(file, e, row))) return false;
+  // The query computes the amount before it checks.
+  return !isReboundBefore(file, update, by) && (!guard || callsBelow(by).every((call) => isPureCall(code, call)));
 }
 
 function planUpdateAll(code: Code, file: FileFacts, project: ProjectFacts | undefined, increment: Increment): UpdateAllPlan | undefined {
-  const { row, field, statement, old, guard } = increment;
+  const { update, row, field, statement, old, guard } = increment;
   const schema = schemaOfRow(code, file, row);
+  const possible = schema.table === undefined ? schemasWithField(code, field) : [];
+  if (possible.some(({ key, isKeyless }) => isKeyless || (key?.name ?? 'id') !== schema.key)) return undefined;
+  const stamps = new Set((schema.table === undefined ? possible : [schema]).map((each) => each.stamp));
+  const stamp = stamps.size === 1 ? [...stamps][0] : 'custom';
   const target = resultPatternOf(increment);
   const isUsed = (target && !isUnderscored(target)) || isResultUsed(file, statement);
-  const conditions = guard ? guardAsWhereCode(file, guard, field, 'r', old) : '';
+  const conditions = guard ? guardAsWhereCode(file, update, guard, field, 'r', old) : '';
   if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return undefined;
   if (target && !statementsAfter(file, statement)[0]) return undefined;
-  return { ...increment, schema, target, isUsed, conditions };
+  const changed = [field, ...(stamp === 'updated_at' ? [stamp] : [])].map((name) => ({
+    name,
+    variable: freshName(file, update, freshName(file, update, name) === name ? name : `new_${name}`),
+  }));
+  return { ...increment, schema, stamp, target, isUsed, changed, conditions };
 }
 
 function resultPatternOf({ update, statement }: SingleFieldChange): Expr | undefined {
@@ -150,33 +176,38 @@ function resultPatternOf({ update, statement }: SingleFieldChange): Expr | undef
 }
 
 function suggestUpdateAll(code: Code, file: FileFacts, plan: UpdateAllPlan): readonly Suggestion[] {
-  const { update, row, field, statement, by, test, guard, schema, isUsed } = plan;
+  const { update, row, statement, by, test, guard, stamp, isUsed, changed } = plan;
   const macro = queryMacro(file, update, 'from');
-  const fresh = freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`);
   const counted = updateAllCode(file, plan, macro);
-  const success = isUsed ? `{1, [${fresh}]}` : '{1, _}';
-  const result = resultCode(file, plan, fresh);
+  const success = isUsed ? `{1, [${selectionCode(changed.map(({ variable }) => variable))}]}` : '{1, _}';
+  const result = resultCode(file, plan);
   const edit = guard
     ? branchOnRowCount(code, file, statement, guard, counted, success, result)
     : replaceCode(file, statement.range, [assignmentCode(success, counted), result || []].flat().join('\n\n'));
   const replaced = [update, ...(test && edit && contains(edit.range, test.range) ? [test] : [])];
-  const kept = [row, by, ...(guard?.bounds.map(({ right }) => right) ?? [])];
+  const kept = [row, by, ...(update.receiver ? [update.receiver] : []), ...(guard?.bounds.map(({ right }) => right) ?? [])];
   const title = guard ? 'Check and increment in one update_all' : 'Increment in the database with update_all and inc:';
-  const caveat = schema.table === undefined ? 'It does not set `updated_at`.' : undefined;
-  return suggestFix({ title, caveat }, ...macro.edits, ...removeUnusedCode(file, replaced, kept), edit);
+  const advice = '`update_all` sets no timestamp by itself. If the row has one, such as `updated_at`, add it with `set:`.';
+  return withConflicts(
+    stamp === 'custom' ? [conflictAt(file, update, advice)] : [],
+    suggestFix(title, ...macro.edits, ...removeUnusedCode(file, replaced, kept), edit),
+  );
 }
+
+const selectionCode = (items: readonly string[]): string => (items.length > 1 ? `{${items.join(', ')}}` : items.join());
 
 function updateAllCode(file: FileFacts, plan: UpdateAllPlan, macro: { readonly name: string }): string {
-  const { update, row, field, value, by, subtracts, schema, isUsed, conditions } = plan;
+  const { update, row, field, value, by, subtracts, schema, stamp, isUsed, changed, conditions } = plan;
   const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
   const amount = subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : signedAmountCode(file, { by, subtracts });
-  const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${isUsed ? `, select: r.${field}` : ''})`;
-  return `${query}\n|> ${modulePrefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
+  const select = isUsed ? `, select: ${selectionCode(changed.map(({ name }) => `r.${name}`))}` : '';
+  const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${select})`;
+  return `${query}\n|> ${modulePrefixOf(file, update)}update_all(inc: [${field}: ${amount}]${stamp === 'updated_at' ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
 }
 
-/** Returns code that rebuilds the update's result, if it is used, from `fresh`, the variable that holds the new value. */
-function resultCode(file: FileFacts, { update, row, field, statement, target, isUsed }: UpdateAllPlan, fresh: string): string {
-  const updated = `%{${row.name} | ${field}: ${fresh}}`;
+/** Returns code that rebuilds the update's result, if it is used, from the selected values. */
+function resultCode(file: FileFacts, { update, row, statement, target, isUsed, changed }: UpdateAllPlan): string {
+  const updated = `%{${row.name} | ${changed.map(({ name, variable }) => `${name}: ${variable}`).join(', ')}}`;
   const returned = update.name === 'update' && (!target || parentOf(file, target) === statement) ? `{:ok, ${updated}}` : updated;
   if (!isUsed) return '';
   return target ? assignmentCode(codeOf(file, target.range), returned) : returned;
@@ -192,7 +223,11 @@ function sumOperandsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | und
  * Translates the guard into a query condition on the binding `row`. Undefined if it cannot be expressed in SQL, or checks another row than
  * `old`.
  */
-function guardAsWhereCode(file: FileFacts, { bounds }: Guard, field: string, row: string, old?: Expr): string | undefined {
+function guardAsWhereCode(file: FileFacts, update: Call, guard: Guard, field: string, row: string, old?: Expr): string | undefined {
+  const { bounds, refusal, body } = guard;
+  if (refusal && isReboundBefore(file, update, refusal, body.range.start)) return undefined;
+  // In Elixir every number is less than an atom, so `nil` or `:infinity` means no limit. A query raises instead.
+  const mayBeAtom = (e: Expr) => originsOf(file, e).some((origin) => origin.kind === 'constant' && origin.at.kind === 'atom');
   const isOfRow = (e: Expr) =>
     e.kind === 'field' &&
     bounds.some(({ left }) =>
@@ -204,7 +239,9 @@ function guardAsWhereCode(file: FileFacts, { bounds }: Guard, field: string, row
     if (fieldOf(file, e) === field)
       return old?.kind === 'field' && e.kind === 'field' && !sameValue(file, e, old) ? undefined : `${row}.${field}`;
     if (isOfRow(e)) return `${row}.${fieldOf(file, e)}`;
-    if (!readsField(file, e, field)) return e.kind === 'integer' ? codeOf(file, e.range) : `^${asOperand(codeOf(file, e.range))}`;
+    if (e.kind === 'integer') return codeOf(file, e.range);
+    if (!readsField(file, e, field))
+      return mayBeAtom(e) || isReboundBefore(file, update, e) ? undefined : `^${asOperand(codeOf(file, e.range))}`;
     const [first, second, subtracts] = sumOperandsOf(boundTo(file, e) ?? e) ?? [];
     const [left, right] = [first && termOf(first), second && termOf(second)];
     return left && right && `${left} ${subtracts ? '-' : '+'} ${asOperand(right)}`;
@@ -256,7 +293,7 @@ export function guardedIncrementSuggestions(
     source?.kind === 'binary' && source.left.kind === 'variable' && clauses?.kind === 'list'
       ? { row: source.left.name, clauses }
       : undefined;
-  const conditions = guard && guardAsWhereCode(file, guard, field, own?.row ?? 'r');
+  const conditions = guard && guardAsWhereCode(file, update, guard, field, own?.row ?? 'r');
   if (!conditions || !isRepoCall(update) || !statementConsistsOf(statement, update)) return [];
   const macro = queryMacro(file, update, 'where');
   const added = own

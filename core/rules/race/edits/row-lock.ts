@@ -12,6 +12,7 @@ import { conflictAt } from '../../../lint/edits/places';
 import type { Conflict, NoEditReason, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { readsOneRow } from '../analysis/commits';
+import { loadingCallOf } from '../analysis/row-updates';
 import { contextOf, type LockAttempt, type LockContext, notEcto, type RowLock, type RowUse } from './lock-context';
 import { enclose } from './lock-section';
 import { transactionConflictsOf } from './locking/conflicts';
@@ -80,12 +81,8 @@ function lockInQuery(context: LockContext, read: Call): LockAttempt {
     return conflictAt(file, read, 'The row is read through another Repo than it is written, which may be a replica that takes no lock.');
   const { edit, directives } = addLockToQuery(file, read, skipsLocked ? `${mode} SKIP LOCKED` : mode);
   const operations = [update, read, ...guarded.filter((e) => !precedes(file, update, e))];
-  const built = enclose(
-    context,
-    operations,
-    () => ({ prelude: [], edits: [edit] }),
-    transactionAround(file, read)?.call.module === 'Ecto.Multi',
-  );
+  const isReadInStep = transactionAround(file, read)?.call.module === 'Ecto.Multi';
+  const built = enclose(context, operations, () => ({ prelude: [], edits: [edit] }), isReadInStep);
   if ('message' in built) return built;
   const title = `Lock the row with ${skipsLocked ? 'SKIP LOCKED' : mode} in a transaction`;
   const [suggestion] = relyingOnEcto(
@@ -98,9 +95,10 @@ function lockInQuery(context: LockContext, read: Call): LockAttempt {
   return {
     suggestion: withConflicts(transactionConflictsOf(context.scene, file, update, built), [suggestion])[0] as Suggestion,
     writes: [use],
-    // A check may be a condition of the query itself.
+    // A check may be a condition of the query itself, or in a later step that gets the row.
     covers: (e, field) =>
       (guarded.includes(e) && dependsOn(file, read, e)) ||
+      (isReadInStep && e.kind === 'field' && loadingCallOf(context.scene.project.code, file, e.subject) === read) ||
       (built.held.includes(e) && (e === read || precedes(file, read, e)) && (field === undefined || dependsOn(file, e, read))),
   };
 }

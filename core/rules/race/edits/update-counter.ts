@@ -1,5 +1,6 @@
 /** Replaces an ETS lookup, sum and insert with a single `:ets.update_counter`. */
 
+import { defineFlow } from '../../../analysis/solver/flow';
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -94,7 +95,7 @@ export function updateCounterSuggestion(
   const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
   const replaced = counter.section.statements.flatMap(callsBelow).filter((call) => edits.some(({ range }) => contains(range, call.range)));
   const helpers = removeUnusedHelpers(file, replaced, edits);
-  const conflicts = all ? conflictingWritersOf(counter, all) : [];
+  const conflicts = all ? [...conflictingWritersOf(counter, all), ...floatAmountsOf(counter)] : [];
   return {
     title: 'Use :ets.update_counter',
     class: 'fix',
@@ -104,6 +105,14 @@ export function updateCounterSuggestion(
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
   };
 }
+
+const floatFlow = defineFlow('floats', { crosses: ['result', 'caller'], from: (_file, e, path) => path.length === 0 && isFractional(e) });
+
+/** The first place from which a caller passes a float as the amount. */
+const floatAmountsOf = ({ code, file, sums }: CounterUpdate): readonly Conflict[] =>
+  sums
+    .flatMap(({ by }) => floatFlow.into(file, by, code).sources.slice(0, 1))
+    .map(({ at }) => ({ ...at, message: 'This float becomes the amount, on which `:ets.update_counter` raises. Count in integers.' }));
 
 /** The other lost updates in this file that overwrite the count, and the inserts that store a float in it. */
 function conflictingWritersOf({ code, file, row, sums }: CounterUpdate, all: readonly LostUpdate[]): readonly Conflict[] {

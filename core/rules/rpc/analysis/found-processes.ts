@@ -1,6 +1,6 @@
 /** Traces pids that may be remote: those from cluster-wide lookups, and those received in messages. */
 
-import { defineFlow } from '../../../analysis/solver/flow';
+import { defineFlow, type ProjectFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
@@ -9,20 +9,27 @@ import { messageTagOf } from '../../../analysis/values/flow/places';
 import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { functionsWhere, libraryFunctions } from '../../../libraries/functions';
+import { everydayModules } from '../../../libraries/others';
 import { checksNodeOfPid, lookupOf, registrationsIn } from '../../../project/usage/cluster-names';
 import { listsGroupMembers } from '../../../project/usage/remote-targets';
 import type { Place } from '../../../text/positions';
 
-/**
- * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops where the pid has passed a check of its node.
- */
-export const clusterLookupFlow = defineFlow<string>('processes of any node', {
-  crosses: ['result', 'caller', 'argument'],
-  stopAt: checksNodeOfPid,
-  from: (file, e) => e.kind === 'call' && mayReturnRemotePids(file, e) && e.module,
-  beyond: (_file, { at: { e } }) =>
-    e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? withPath([e.args[0]], []) : undefined,
-});
+/** `ownModules` are the project's own, although a library has a lookup in a module of that name. */
+const lookupFlowOf = (name: string, ownModules: ReadonlySet<string>) =>
+  defineFlow<string>(name, {
+    crosses: ['result', 'caller', 'argument'],
+    stopAt: checksNodeOfPid,
+    from: (file, e) => e.kind === 'call' && !ownModules.has(e.module ?? '') && mayReturnRemotePids(file, e) && e.module,
+    beyond: (_file, { at: { e } }) =>
+      e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? withPath([e.args[0]], []) : undefined,
+  });
+
+const lookupFlow = lookupFlowOf('processes of any node', new Set());
+const lookupFlowBesideNamesakes = lookupFlowOf('processes of any node, in a project with its own namesake', everydayModules);
+
+/** Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops where the pid has passed a check of its node. */
+export const clusterLookupFlowIn = (code: Code): ProjectFlow<string> =>
+  everydayModules.values().some((module) => code.defines(module)) ? lookupFlowBesideNamesakes : lookupFlow;
 
 /** Traces a pid back to the members of a cluster-wide process group. */
 export const groupMemberFlow = defineFlow<true>('members of a group', {

@@ -4,12 +4,12 @@ import { type FileFacts, functionClauseOf, isInCapture } from '../../../elixir/f
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
-import { freshName } from '../../../lint/edits/names';
+import { freshName, isReboundBefore } from '../../../lint/edits/names';
 import type { TextEdit } from '../../../text/positions';
 
 export function rendezvousEdits(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly TextEdit[] {
   const keyCode = codeOf(file, key.range);
-  if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied) return [];
+  if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied || isReboundBefore(file, pick, key)) return [];
   // Elixir does not allow nested `&` captures, so use `fn` inside one.
   const isCaptured = keyCode.includes('&') || isInCapture(file, pick);
   const node = freshName(file, pick, 'candidate');

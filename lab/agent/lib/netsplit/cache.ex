@@ -1,11 +1,20 @@
 defmodule Netsplit.Cache do
   @moduledoc "A disk cache for slow computations, shared between runs and between nodes."
 
-  @doc "Returns what is stored under `name` if it was computed for `key`, or else computes it."
+  @doc """
+  Returns what is stored under `name` if it was computed for `key`, or else computes it. `mix test`
+  has no cache until it has read the configuration.
+  """
   @spec fetch(String.t(), term, function) :: term
   def fetch(name, key, compute) do
-    file = Path.join(Netsplit.Node.project().cache, name)
+    case :persistent_term.get(Netsplit.Node, nil) do
+      %{cache: cache} -> fetch_file(Path.join(cache, name), key, compute)
+      nil -> compute.()
+    end
+  end
 
+  @spec fetch_file(Path.t(), term, function) :: term
+  defp fetch_file(file, key, compute) do
     case read(file) do
       {^key, result} -> result
       _stale -> tap(compute.(), &write(file, :erlang.term_to_binary({key, &1})))

@@ -100,7 +100,19 @@ defmodule Netsplit.Files do
     redirected = &(&1 |> redirect.() |> map_paths_in(layout().guarded, redirect))
     mirrored = &String.replace(redirected.(&1), mirror_directories(), mirror)
     own = &if(is_binary(&1), do: Regex.replace(paths, mirrored.(&1), fn _ -> tree end), else: &1)
-    options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
+
+    options =
+      Enum.map(options, fn
+        {:cd, directory} ->
+          {:cd, own.(directory)}
+
+        {:env, pairs} ->
+          {:env, Enum.map(pairs, &with({name, value} <- &1, do: {name, own.(value)}))}
+
+        other ->
+          other
+      end)
+
     original.(own.(command), Enum.map(arguments, own), options)
   end
 
@@ -132,7 +144,9 @@ defmodule Netsplit.Files do
     end
   end
 
-  defp redirect(name) do
+  @doc "Returns the name by which this VM reaches its copy of a file. Other names are unchanged."
+  @spec redirect(:file.name_all()) :: :file.name_all()
+  def redirect(name) do
     with path when is_binary(path) <- real_path_if_copied(name),
          _ = Copy.fetch(path),
          :absolute <- :filename.pathtype(name) do

@@ -32,7 +32,10 @@ defmodule Mix.Tasks.Netsplit.Build do
 
     built = %{
       applications: Enum.map(own, describe),
-      paths: Enum.map(Map.drop(paths, Map.keys(own)), describe),
+      paths:
+        for path <- Map.drop(paths, Map.keys(own)) do
+          Map.put(describe.(path), :isPackage, package?(path))
+        end,
       dependencies: Enum.map(Mix.Project.deps_apps() -- Map.keys(own), ebin),
       consolidated: Mix.Project.consolidation_path(),
       config: Path.expand(config[:config_path]),
@@ -47,6 +50,13 @@ defmodule Mix.Tasks.Netsplit.Build do
     else
       Netsplit.Control.emit(:built, built)
     end
+  end
+
+  # Mix has loaded each dependency's project, and does not evaluate its file again.
+  @spec package?({atom, Path.t()}) :: boolean
+  defp package?({name, path}) do
+    File.regular?(Path.join(path, "mix.exs")) and
+      Mix.Project.in_project(name, path, fn _ -> Mix.Project.config()[:package] != nil end)
   end
 
   # Mix finds an application's modules with a glob, so it lists none below a path such as `shop[1]`.
@@ -78,6 +88,7 @@ defmodule Mix.Tasks.Netsplit.Test do
     # As in the build, compilers such as elixir_make run without the fence.
     Mix.Task.run("compile", [])
     Netsplit.Control.pause(:mix_paused, :started)
+    Netsplit.Fence.SQLite.install()
     reload_temporary_paths()
     Netsplit.Secrets.report_after(fn -> Mix.Task.run("app.config", []) end)
     Netsplit.Control.pause(:mix_paused, :loaded)

@@ -24,6 +24,8 @@ defmodule Netsplit.Node do
     Mix.start()
     Netsplit.ProjectFile.load(project.projectFile)
     Netsplit.Drill.Tooling.put_declared(project.declared)
+    put_project(project)
+    Netsplit.Fence.SQLite.install()
     Netsplit.Secrets.report_after(fn -> configure(config) end)
     {:ok, _} = Application.ensure_all_started(:logger)
     isolate(project)
@@ -40,12 +42,17 @@ defmodule Netsplit.Node do
 
   @doc "Turns off discovery. `mix test` calls only this, because browser tests need their endpoint."
   @spec isolate(map) :: nil
-  def isolate(%{applications: names, root: root, cache: cache}) do
-    applications = Enum.map(names, &String.to_atom/1)
-    :persistent_term.put(__MODULE__, %{applications: applications, root: root, cache: cache})
-    Enum.each(applications, &Application.load/1)
+  def isolate(project) do
+    put_project(project)
+    Enum.each(project().applications, &Application.load/1)
     Netsplit.Cluster.replace_discovery()
     nil
+  end
+
+  @spec put_project(map) :: :ok
+  defp put_project(%{applications: names, root: root, cache: cache}) do
+    applications = Enum.map(names, &String.to_atom/1)
+    :persistent_term.put(__MODULE__, %{applications: applications, root: root, cache: cache})
   end
 
   @spec start(map) :: nil

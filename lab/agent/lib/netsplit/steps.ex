@@ -4,8 +4,8 @@ defmodule Netsplit.Steps do
   first runs the whole suite alone, then reruns single tests with some of their steps on node b.
   """
 
-  alias Netsplit.Steps.{Declarations, Distribution, Program, Restart, Sandbox, Sharing}
-  alias Netsplit.Steps.{State, Suite}
+  alias Netsplit.Steps.{Declarations, Distribution, Failures, Program, Restart, Sandbox}
+  alias Netsplit.Steps.{Sharing, State, Suite}
 
   @doc "Sets up node a before the application starts. Returns the result of `Program.install/0`."
   @spec install(%{directory: Path.t()}) :: map
@@ -53,15 +53,20 @@ defmodule Netsplit.Steps do
   @spec trial(%{id: String.t(), placement: map}) :: map
   def trial(%{id: id, placement: placement}) do
     Restart.restart_clean()
+    State.on_both(&Failures.watch_crashes/0)
     # A broadcast is lost for good if the nodes have not yet found each other's subscribers.
     Process.sleep(div(placement.pauseMs, 4))
     masters = Restart.application_masters()
+    State.on_both(fn -> State.put(:per_node, Map.get(placement, :perNode, [])) end)
     State.on_both(fn -> State.put(:shared, placement.shared) end)
     run = Suite.rerun(id, placement)
     State.on_both(fn -> State.put(:shared, []) end)
     now = Restart.application_masters()
 
-    if :undefined in now or (now != masters and placement[:restartAt] == nil),
+    stopped? = :undefined in now or (now != masters and placement[:restartAt] == nil)
+
+    # If crashes stopped the application, they are the result.
+    if stopped? and (run.crashes == [] or run.failure == nil),
       do: %{run | spoiled: "the application stopped during the test"},
       else: run
   end

@@ -1,10 +1,12 @@
 defmodule Netsplit.FenceDecisionTest do
   use ExUnit.Case, async: true
 
+  alias Netsplit.Fence.Decision
+
   defp decide(access, facts) do
     usual = %{phase: :running, trial: :none, needed: 0, used: 1}
     flags = %{passed?: false, busy?: false, made_up?: true}
-    Netsplit.Fence.Decision.decide(access, Enum.into(facts, Map.merge(usual, flags)))
+    Decision.decide(access, Enum.into(facts, Map.merge(usual, flags)))
   end
 
   test "a later boot may open what the first one did, as often, and nothing else may" do

@@ -1,4 +1,5 @@
 /** The oracle for `put` and `get`: turns violations and disagreements into the problems of their scenarios. */
+import { option } from '../../../../core/lab/advice';
 import { formatSeconds, truncateLine } from '../../../../core/text/words';
 import type { DrillHistory, EventOf, ScenarioName, Timeline } from '../../../history/drill';
 import type { Problem } from '../problem';
@@ -61,7 +62,9 @@ export function violationProblems(history: DrillHistory, timeline: Timeline): re
       steps,
       details: [
         `${count === 1 ? 'One read contradicts' : `${count} reads contradict`} earlier calls in this scenario.`,
-        ...(worst.kind === 'unwritten' ? ['If the clusters of this drill share a store outside their nodes, use --serial.'] : []),
+        ...(worst.kind === 'unwritten'
+          ? [`If the clusters of this drill share a store outside their nodes, use ${option('serial')}.`]
+          : []),
       ],
     };
     return { problem, scenario, at: Math.max(...steps.map(({ at }) => at)) };
@@ -88,7 +91,7 @@ export function comparisonProblem(history: DrillHistory, timeline: Timeline, eve
     steps: stepsOf(put ? [put, ...reads] : reads),
     details: [
       ...linesByAnswer(reads.map((read) => [read.node, valueText(read)])),
-      `The drill waited ${formatSeconds(event.at - event.since)} without writing. Use --settle to wait longer.`,
+      `The drill waited ${formatSeconds(event.at - event.since)} without writing. Use ${option('settle')} to wait longer.`,
     ],
   };
 }

@@ -22,6 +22,9 @@ defmodule Ecto.Repo do
     quote do
       [otp_app: _, adapter: _] = Keyword.take(unquote(options), [:otp_app, :adapter])
       def config, do: []
+      def prepare_query(_operation, query, options), do: {query, options}
+      def default_options(_operation), do: []
+      defoverridable prepare_query: 3, default_options: 1
       def transaction(function, _options \\ []) when is_function(function, 0), do: function.()
       def checkout(function, _options) when is_function(function, 0), do: function.()
       def rollback(_reason), do: Process.get(:unknown)

@@ -21,7 +21,7 @@ defmodule ExAws.Config do
 end
 
 defmodule ExAws.S3 do
-  def presigned_url(%{}, method, bucket, key, expires_in: _)
+  def presigned_url(%{}, method, bucket, key, expires_in: _, headers: _)
       when method in [:get, :put] and is_binary(bucket) and is_binary(key),
       do: Process.get(:unknown)
 end

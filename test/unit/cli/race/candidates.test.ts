@@ -67,6 +67,7 @@ test("a failure's advice omits candidates that the lab rejected", () => {
   const withheld = { edit, because: 'not-run', path: '', line: 1, reason: '' } as const;
   assert.match(adviceAfter({ status: 'unproven', tried }), /did not pass/);
   assert.match(adviceAfter({ status: 'unproven', tried, withheld }), /^Review the edit that ends the race/);
+  assert.match(adviceAfter({ status: 'unproven', tried, withheld: { ...withheld, because: 'harm' } }), /is not recommended/);
   assert.match(adviceAfter({ status: 'unproven', tried, draft: { edit, turn: 0 } }), /^An edit ended the race in a short run/);
   assert.match(adviceAfter({ status: 'cured', tried, by: 0, proof: '' }), /^The edit for another finding/);
 });

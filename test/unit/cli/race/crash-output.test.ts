@@ -1,16 +1,18 @@
 /** How `netsplit race` plans, shows and saves crashes. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { raceAnswer } from '../../../../cli/src/assistant/race-answer';
+import { paint } from '../../../../cli/src/lab/paint';
 import { scheduleAndCrashCoverageLines } from '../../../../cli/src/race/covered';
-import { jsonFailure } from '../../../../cli/src/race/failure';
+import { failureView } from '../../../../cli/src/race/failure';
 import { occurrencesOf } from '../../../../cli/src/race/findings';
 import { describeScenarioTotals } from '../../../../cli/src/race/text';
-import { rewordForEditor } from '../../../../client/webview/wording';
 import { raceFileOf } from '../../../../lab/race/race-file';
 import type { RaceFailure, RaceReport, ScenarioResult, ShownStep } from '../../../../lab/race/result';
 import type { Scenario } from '../../../../lab/race/scenario';
+import { wordingOf } from '../../../../lab/race/wording';
 import { planCalls } from '../../../../lab/race/written';
+import { saidTo } from '../../../support/audience';
 
 const call = (text: string) => ({ kind: 'source', text }) as const;
 const pay: Scenario = { id: 'pay', name: 'pay', a: call('Shop.pay(1)'), b: call('Shop.pay(1)') };
@@ -64,7 +66,10 @@ test('a pass says how many crash points were tried, or why none was', () => {
   assert.deepEqual(crashLines([result({ a: { kind: 'recorded' } as never })]), ['Tried 0 crash points.']);
   const off = scheduleAndCrashCoverageLines([result({ hasEffects: true })], true).join('\n');
   assert.match(off, /not tried, because of --no-crashes\.\nNot covered: .*, crashes, /);
-  assert.match(rewordForEditor(off, 'race'), /because of the setting `netsplit\.race\.noCrashes`\./);
+  assert.match(
+    saidTo('editor', 'race', () => scheduleAndCrashCoverageLines([result({ hasEffects: true })], true).join('\n')),
+    /because of the setting `netsplit\.race\.noCrashes`\./,
+  );
 });
 
 test('the summary counts no schedules for a crash-only scenario, and keeps the coverage of the others', () => {
@@ -91,7 +96,7 @@ const crashAfter = (first: number, retried: number): RaceFailure => ({
   rule: 'race-half-done',
   severity: 'error',
   kind: 'state',
-  message: 'Half done.',
+  ...wordingOf('Half done'),
   place: place(4),
   nodes: 2,
   isRetry: true,
@@ -115,9 +120,12 @@ test('the related places name the first run, its crash and the retry', () => {
 
 test('a long list of steps keeps the crash, and a retry without a step is shown', () => {
   const answerTo = (failure: RaceFailure) => {
-    const findings = [{ rule: failure.rule, severity: 'error', race: jsonFailure(failure, String) }];
-    return raceAnswer({ findings, summary: { suppressed: 0, scenarios: {} }, unexercised: [], coverage: [], checked: {} } as never, '');
+    const finding = { failure: failureView(failure, String), severity: 'error', message: '', sources: [] };
+    return paint({ findings: [finding as never], sections: [], verdict: '', coverage: [] });
   };
-  assert.match(answerTo(crashAfter(30, 30)), /… 23 steps\n.*31\. first run: the process dies lib\/shop\.ex:4\n {2}32\. retry: /s);
+  assert.match(
+    answerTo(crashAfter(30, 30)),
+    /… 23 steps\n.*31\. first run on node a: the process dies {2}lib\/shop\.ex:4\n {2}32\. retry on node b: /s,
+  );
   assert.match(answerTo(crashAfter(1, 0)), /the process dies .*\n {2}The retry returns without a step\./);
 });

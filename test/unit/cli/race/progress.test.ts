@@ -1,15 +1,15 @@
 /** The progress and the summary of `netsplit race`. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { raceAnswer } from '../../../../cli/src/assistant/race-answer';
 import { createTextProgress } from '../../../../cli/src/lab/progress';
-import { functionCoverageLines, jsonFunctionCoverage } from '../../../../cli/src/race/checked';
-import { stepLines } from '../../../../cli/src/race/failure';
-import { raceProgressFormatter } from '../../../../cli/src/race/progress';
+import { stepLines } from '../../../../cli/src/lab/steps';
+import { functionCoverageLines } from '../../../../cli/src/race/checked';
 import { coverageLines } from '../../../../cli/src/race/text';
 import { openStatusLine } from '../../../../cli/src/terminal/status-line';
 import { coloursFor } from '../../../../cli/src/terminal/text';
 import type { Coverage } from '../../../../lab/race/result';
+import { saidTo } from '../../../support/audience';
 
 const summaryOf = (...scenarios: { notCompared?: string[]; notes?: string[] }[]) =>
   coverageLines(
@@ -66,14 +66,13 @@ test('the summary lists a few locations of unraced writes, and the answer for an
     'Left out (39), because the web layer uses the Repo directly: lib/web.ex:2, lib/web.ex:3, lib/web.ex:4 and 36 more.',
     'Left out (1), because they run in a GenServer, a Task or a job: lib/web.ex:1.',
   ]);
-  const report = { findings: [], summary: { suppressed: 0, scenarios: { passed: 1 } }, unexercised: [], coverage: lines };
-  const answer = raceAnswer({ ...report, ...jsonFunctionCoverage(checked, String) } as never, '');
-  assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
+  const forAssistant = saidTo('assistant', 'race', () => functionCoverageLines(checked, String));
+  assert.equal(forAssistant.join('\n').match(/lib\/web\.ex:\d+/g)?.length, 40);
 });
 
 test("in a narrow terminal, a failure's source locations move to their own column", () => {
-  const steps = ['a', 'b'].map((side) => ({ side, node: side, label: 'UPDATE items', place: { path: 'lib/shop.ex', line: 7 } }));
-  const within = (width: number) => stepLines({ steps, nodes: 2 } as never, String, coloursFor({}, {}), width);
+  const steps = ['a', 'b'].map((side) => ({ side, node: side, label: 'UPDATE items', path: 'lib/shop.ex', line: 7 }));
+  const within = (width: number) => stepLines({ steps, nodes: 2, calls: {} } as never, coloursFor({}, {}), width);
   assert.deepEqual(within(62), [
     '     node a                        node b',
     '  1  UPDATE items  lib/shop.ex:7',
@@ -96,9 +95,9 @@ test('in a log, a long stage repeats its status and elapsed time until the run e
     t.mock.timers.tick(ms);
   };
   const lines: string[] = [];
-  const progress = createTextProgress({ note: (text: string) => lines.push(text) } as never, raceProgressFormatter(), false);
+  const progress = createTextProgress({ note: (text: string) => lines.push(text) } as never, false);
   progress.message('Recording');
-  progress.message('A notice.');
+  progress.message('A notice.', 'notice');
   pass(15_000);
   progress.status('Recording: 7 tests');
   pass(5000);
@@ -108,6 +107,18 @@ test('in a log, a long stage repeats its status and elapsed time until the run e
   assert.deepEqual(lines, ['Recording', 'A notice.', 'Recording (0:15 elapsed)', 'Recording: 7 tests (1:05 elapsed)']);
 });
 
+test('the status line ends with the step of a drill, the name of a test, or the runs and failures of a race', (t) => {
+  const lines: string[] = [];
+  const progress = createTextProgress({ statusLine: { show: (text: string) => lines.push(text), erase() {} } } as never, false);
+  t.after(progress.clear);
+  const counts = { type: 'progress', finished: 1, total: 3, remainingMs: 0 } as const;
+  progress.event({ ...counts, text: 'a boots.' });
+  progress.event({ ...counts, test: 'it works.' });
+  for (const status of ['passed', 'failed']) progress.event({ type: 'finished', result: { status } });
+  progress.event({ ...counts, schedules: 1 });
+  assert.deepEqual(lines, ['Scenario 2 of 3, a boots', 'Test 2 of 3, it works.', 'Scenario 2 of 3, 1 run, 1 failed']);
+});
+
 test('progress with a time estimate is one updating line on a terminal, periodic in a log, and absent with --no-progress', (t) => {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
@@ -115,7 +126,7 @@ test('progress with a time estimate is one updating line on a terminal, periodic
     const lines: string[] = [];
     const write = (text: string) => lines.push(text);
     const statusLine = openStatusLine({ isTTY, write } as never, {});
-    const progress = createTextProgress({ statusLine, note: write } as never, raceProgressFormatter(), isQuiet);
+    const progress = createTextProgress({ statusLine, note: write } as never, isQuiet);
     for (const [finished, remainingMs] of [300_000, 20_000].entries()) {
       now += 10_000;
       progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });

@@ -1,4 +1,5 @@
 /** Tests how `netsplit race` uses static analysis: to order scenarios, confirm `check` findings, and merge findings with one cause. */
+
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
@@ -16,6 +17,7 @@ import type { Pair } from '../../../../lab/race/from-tests/pairs';
 import type { CallEvent } from '../../../../lab/race/from-tests/recording';
 import type { RaceFailure, RaceReport } from '../../../../lab/race/result';
 import type { Scenario } from '../../../../lab/race/scenario';
+import { wordingOf } from '../../../../lab/race/wording';
 import { mixExs, writeProject } from '../../../support/lab';
 
 const files = {
@@ -93,7 +95,7 @@ function failure(name: string, more: Partial<RaceFailure> = {}): RaceFailure {
   const staleRow = { update: placeOf('save'), columns: ['left'], isArgument: name === 'adjust' };
   return {
     ...{ rule: 'race-not-serializable', severity: 'error', kind: 'state', nodes: 2, steps: [], differences: [], rank: 0 },
-    ...{ message: `${name}.`, place: placeOf(name), calls: { a: name, b: name }, conflicts: { bothWrite: [], staleRow }, ...more },
+    ...{ ...wordingOf(name), place: placeOf(name), calls: { a: name, b: name }, conflicts: { bothWrite: [], staleRow }, ...more },
   };
 }
 

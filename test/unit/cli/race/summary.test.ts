@@ -1,14 +1,17 @@
 /** Tests the short summary of `netsplit race`, using synthetic results. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type NextStepContext, rerunAdvice, verifyAdvice } from '../../../../cli/src/lab/next-command';
+import { paint } from '../../../../cli/src/lab/paint';
 import { parseArguments } from '../../../../cli/src/options/arguments';
 import type { Report } from '../../../../cli/src/output/report';
 import { problemsOf } from '../../../../cli/src/race/findings';
 import { nextStep } from '../../../../cli/src/race/next-command';
-import { ownFlags } from '../../../../cli/src/race/options';
-import { formatSummary, summarise, verdictOf, whyInconclusive } from '../../../../cli/src/race/summary';
-import { noColours } from '../../../../cli/src/terminal/text';
+import { summarise, whyInconclusive } from '../../../../cli/src/race/summary';
+import { raceView } from '../../../../cli/src/race/view';
+import { labOptions } from '../../../../core/lab/options';
+import { reasonAbout } from '../../../../core/lab/race-reasons';
 import { type BlockedAccess, blockedAccessAdvice } from '../../../../lab/history/fence';
 import type { RaceReport, ScenarioResult } from '../../../../lab/race/result';
 import { temporaryDirectory, writeProject } from '../../../support/lab';
@@ -25,20 +28,17 @@ const clone = writeProject({ '.git/HEAD': 'ref: refs/heads/main' });
 
 function endingOf(args: readonly string[], more: Partial<NextStepContext> = {}, env = {}): NextStepContext {
   const host = { cwd: clone, env, stdout: process.stdout, note: assert.fail };
-  return { kind: 'race', parsed: parseArguments(args, ownFlags), host, root: clone, saved: [], ...more };
+  return { kind: 'race', parsed: parseArguments(args, labOptions.race), host, root: clone, saved: [], ...more };
 }
 
-function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = {}): string {
-  const report = { results: [], summary: {} } as unknown as Report;
-  const summary = summarise({ root: '/shop', results, notes: [], checked, ...more }, report);
-  return (
-    formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, noColours, 120) +
-    nextStep(summary, endingOf([]))
-  );
+function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = {}, isBlocked = false): string {
+  const summary = summarise({ root: '/shop', results, notes: [], checked, ...more }, { results: [], summary: {} } as unknown as Report);
+  return paint(raceView(summary, String)) + nextStep(summary, endingOf([], { isBlocked }));
 }
 
 test('an inconclusive run ends with the flags only if the fence blocked a host', () => {
-  const textAfter = (access: BlockedAccess) => textOf([result('pay', { status: 'inconclusive', reason: blockedAccessAdvice([access]) })]);
+  const textAfter = (access: BlockedAccess) =>
+    textOf([result('pay', { status: 'inconclusive', reason: blockedAccessAdvice([access]) })], {}, access.host !== undefined);
   assert.match(
     textAfter({ target: 'connect to pay:443', host: 'pay:443' }),
     /--ignore-host\s+pay:443.*\nRun it again with one of the flags above/s,
@@ -91,28 +91,38 @@ test('a known failure, an unchecked run and an empty run are not summarised as p
 });
 
 test('the headline of an inconclusive run has the commonest reason without its advice, also beside a pass', () => {
-  const whyOf = (...reasons: readonly string[]) => {
-    const results = [result('pay'), ...reasons.map((reason) => result('ship', { status: 'inconclusive', reason }))];
+  const whyOf = (...reasons: readonly (string | object)[]) => {
+    const whys = reasons.map((reason) => (typeof reason === 'string' ? { reason } : reason));
+    const results = [result('pay'), ...whys.map((why) => result('ship', { status: 'inconclusive', ...why }))];
     const race = { root: '/shop', results, notes: [], checked };
     return whyInconclusive(summarise(race, { results: [] } as unknown as Report), problemsOf(race, false));
   };
   assert.equal(whyOf(), undefined);
   assert.equal(whyOf('Shop.ship/1 raises. Fix the setup.', 'Shop.ship/1 raises.\n\n** (exit)'), 'Shop.ship/1 raises');
   assert.equal(whyOf('it takes more than 1.5 s.', 'it raises.'), 'it takes more than 1.5 s (and 1 other reason)');
-  assert.equal(whyOf('it hangs.', 'Shop.ship/1 raises.', 'Shop.pay/2 raises.'), 'a call raises (and 1 other reason)');
+  assert.equal(
+    whyOf('it hangs.', reasonAbout('Shop.ship/1', 'raises.'), reasonAbout('Shop.pay/2', 'raises.')),
+    'a call raises (and 1 other reason)',
+  );
 });
 
 test('if most scenarios are skipped, the headline has the commonest reason, and the functions that share it share a line', () => {
   const raises = (name: string, exception = 'ArgumentError') =>
-    `Shop.${name}/1 raises in every serial order (${exception}, after using the fake Shop.Sms). Race it with --call.\n\n    ** (${exception})`;
+    reasonAbout(
+      `Shop.${name}/1`,
+      `raises in every serial order (${exception}, after using the fake Shop.Sms). Race it with --call.\n\n    ** (${exception})`,
+    );
   const reasons = [raises('x', 'KeyError'), ...['a', 'b', 'c'].map((name) => raises(name))];
-  const skipped = reasons.map((reason, index) => result(`${index}`, { status: 'skipped', reason }));
+  const skipped = reasons.map((why, index) => result(`${index}`, { status: 'skipped', ...why }));
   const common = 'a call raises in every serial order (ArgumentError, after using the fake Shop.Sms)';
   assert.deepEqual(problemsOf({ root: '/shop', results: skipped, notes: [], checked }, false), [
     { message: `no scenario could be judged: in 3 of 4, ${common}. Race it with --call.\n\n    ** (ArgumentError)` },
   ]);
 
-  const leftOut = reasons.map((detail) => ({ statements: 1, tables: [], reason: 'skipped', name: detail.slice(0, 8), detail }) as const);
+  const leftOut = reasons.map(
+    ({ reason: detail, reasonForAnyCall: detailForAnyCall }) =>
+      ({ statements: 1, tables: [], reason: 'skipped', name: detail.slice(0, 8), detail, detailForAnyCall }) as const,
+  );
   const text = textOf([result('pay'), ...skipped], { checked: { ...checked, writes: { total: 5, raced: 1, leftOut, fixtures: [] } } });
   assert.ok(text.includes(`1 of 5 races passed; 4 skipped. In 3 of the skipped, ${common}.`), text);
   assert.ok(text.includes(`Shop.a/1, Shop.b/1, Shop.c/1 (${common})`), text);

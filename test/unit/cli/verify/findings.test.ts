@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { occurrencesOf } from '../../../../cli/src/verify/findings';
 import type { RaceFailure } from '../../../../lab/race/result';
+import { wordingOf } from '../../../../lab/race/wording';
 
 const at = (line: number) => ({ path: 'lib/shop.ex', line });
 
@@ -10,7 +11,7 @@ test("a race's failure can be silenced at its write, its plug and its former pla
     rule: 'race-not-serializable',
     severity: 'error',
     kind: 'state',
-    message: 'Lost update.',
+    ...wordingOf('Lost update'),
     place: at(1),
     write: at(2),
     nodes: 2,

@@ -36,13 +36,14 @@ function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: re
       nodes: [],
       steps: [{ at: 0, text: message }],
       details: [],
-      runs: { failed: 2, of: 3 },
-      repetitions: [1, 2],
+      runs: { failed: 3, of: 3 },
+      repetitions: [1, 2, 3],
     };
     const check: Check = {
       id: name,
       kind: 'drill',
       name,
+      drill: { id: name, name: name.split(' (')[0] ?? '', repeat: 3 },
       place,
       status: 'passed',
       failures: [],
@@ -70,7 +71,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: re
       },
     } as Host);
     assert.ok(base);
-    return recordVerifiedFix(withoutKnowledgeBase(run, base), verdictOf(run), base, parsed);
+    return recordVerifiedFix(withoutKnowledgeBase(run, base), verdictOf, base, parsed);
   };
   return { notes, root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
 }
@@ -78,7 +79,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: re
 test('an entry has the failure, diff, accepted loss, limits and regression drill, and keeps CRLF and the BOM', () => {
   const { read, write } = fixedProject();
   assert.deepEqual(write(['--offline']), { recorded: file });
-  assert.match(read(), /^\uFEFF# Ours\r\n.*2 of 3 runs: Two leaders.*To be completed.*-lead\(\)\r\n\+if quorum/s);
+  assert.match(read(), /^\uFEFF# Ours\r\n.*3 of 3 runs: Two leaders.*To be completed.*-lead\(\)\r\n\+if quorum/s);
   assert.match(read(), /`mix test` did not run.*Safety first.*--offline.*Guarded .*leader\.drill\.exs/s);
   assert.doesNotMatch(read(), /[^\r]\n|HEAD|project-learnings/);
 });

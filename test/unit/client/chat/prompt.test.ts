@@ -1,10 +1,12 @@
 /** The prompt of *Investigate with the assistant* on the page of a drill, and of a test that fails on two nodes. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { investigationFacts, type PromptFiles } from '../../../../client/src/chat/prompt';
 import { subjectsOfDrill, subjectsOfRace } from '../../../../client/src/chat/subjects';
 import { pageStateVersion as drillFormat } from '../../../../client/webview/drill/messages';
-import { type Failure, pageStateVersion as raceFormat } from '../../../../client/webview/race/messages';
+import { pageStateVersion as raceFormat } from '../../../../client/webview/race/messages';
+import type { FailureView } from '../../../../core/picture/view';
 import { pictureOf } from '../../../../lab/drill/picture/picture';
 import { place, twoLeaders } from '../../../support/drill-stories';
 
@@ -38,12 +40,12 @@ test('the prompt for a drill has the failure, its file, cause and steps, quoted 
 });
 
 for (const [rule, command] of [
-  ['drill-state-on-one-node', '`netsplit drill --from-tests`'],
+  ['drill-state-on-one-node', '`netsplit verify --from-tests`'],
   ['drill-state-lost-at-deploy', '`netsplit drill --from-tests --scenario rolling`'],
 ] as const) {
   test(`the prompt for ${rule} has the test, the store and the steps, and says how to check a fix`, async () => {
     const write = place(31, 'lib/tokens.ex');
-    const failure: Failure = {
+    const failure: FailureView = {
       ...write,
       rule,
       severity: 'error',

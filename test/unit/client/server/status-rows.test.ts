@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { configurationRow, findingsRow, incompleteOrSlowRow, projectRow, slowLintMs } from '../../../../client/src/server/status-rows';
+import {
+  configurationRow,
+  findingsRow,
+  incompleteOrSlowRow,
+  projectRow,
+  slowLintMs,
+  uncheckedRow,
+} from '../../../../client/src/server/status-rows';
 
 const none = { error: 0, warning: 0, info: 0, hint: 0 };
 const name = (uri: string) => uri.replace('file:///shop/', '');
@@ -66,4 +73,17 @@ test('the project row has the count only after a whole scan, and otherwise says 
   const unchecked = [{ uri: 'file:///shop/lib/cart.ex', line: 3, cause: 'too large' }];
   assert.deepEqual(texts({ project: { ...project, unchecked } }), [partial, 'findings may be missing in 1 of 40 files']);
   assert.deepEqual(projectRow({ project: { ...project, unchecked } })?.command?.arguments, [unchecked]);
+});
+
+test('the sign of the whole workspace lists each unchecked file once, also an unsaved one, and no template', () => {
+  const broken = { uri: 'file:///a.ex', line: 3, cause: 'missing end' };
+  const project = { state: 'checked', files: 9, errors: 0, warnings: 0, unchecked: [broken] } as const;
+  const problem = { line: 1, column: 1, cause: 'missing end' };
+  const statuses = [
+    { uri: 'file:///mix.exs', project },
+    { uri: 'file:///b.ex', project, problem },
+    { uri: 'file:///template.ex', problem: { ...problem, template: true } as const },
+  ];
+  assert.equal(uncheckedRow(statuses)?.detail, 'Findings may be missing in 2 files');
+  assert.equal(uncheckedRow([{ uri: 'file:///mix.exs', project: { ...project, unchecked: [] } }]), undefined);
 });

@@ -3,7 +3,8 @@ import test from 'node:test';
 import { createExtractor } from '../../../../core/elixir/extract';
 import { childrenIn } from '../../../../core/project/children';
 import { dedent } from '../../../../core/text/positions';
-import { appsPathOf } from '../../../../core/workspace/umbrella';
+import { createAppsPathReader } from '../../../../core/workspace/umbrella';
+import { parser } from '../../../support/parser';
 
 const extract = await createExtractor();
 
@@ -124,7 +125,12 @@ test("dynamically started children and a module's own child_spec are not listed"
   assert.deepEqual(found, ['App.Wrapped']);
 });
 
-test("an umbrella's `apps_path` is read from code, not from comments", () => {
-  assert.equal(appsPathOf('def project, do: [\n  # apps_path: "old",\n  apps_path: "./services/"\n]'), 'services');
-  assert.equal(appsPathOf('def project, do: [\n  # apps_path: "apps",\n  app: :web\n]'), undefined);
+test("an umbrella's `apps_path` is read from code, and outlasts a syntax error", () => {
+  const read = createAppsPathReader(parser.extract);
+  const appsPathOf = (options: string) =>
+    read('/shop', `defmodule Shop.MixProject do\n  @apps "apps"\n  def project, do: [${options}\n]\nend\n`);
+  assert.equal(appsPathOf('# apps_path: "old",\n  apps_path: "./services/"'), 'services');
+  assert.equal(appsPathOf('version: ", apps_path: "./services/"'), 'services');
+  assert.equal(appsPathOf('name: "#1", apps_path: @apps'), 'apps');
+  assert.equal(appsPathOf('# apps_path: "apps",\n  description: ~s(apps_path: "apps")'), undefined);
 });

@@ -99,7 +99,7 @@ test('a syntax error in a manifest is reported with its position and cause', () 
     ['Dockerfile', 'FROM a\nENV A=1\n  B=2\n', '3:3', /unknown instruction `B=2`/],
     ['Dockerfile', 'FROM a\nENV A="1\n', '2:7', /closing quote/],
     ['mix.lock', '%{\n<<<<<<< HEAD\n}\n', '2:1', /merge conflict/],
-    ['mix.lock', '%{\n  "a": {:hex, :a, "1.0.0"},\n', '1:2', /missing `}`/],
+    ['mix.lock', '%{\n  "a": {:hex, :a, "1.0.0"},\n', '1:2', /has no closing `}`/],
   ] as const) {
     const problem = manifestProblemOf(path, text);
     assert.match(problem?.cause ?? 'none', cause, text);

@@ -86,6 +86,11 @@ function findingsIn(files: Files, at: string, rules: readonly Rule[]) {
   return findings;
 }
 
+const findingsAfter = (files: Files) =>
+  Object.keys(files).flatMap((name) =>
+    name.startsWith('lib/') && !name.endsWith('cluster_registry.ex') ? findingsIn(files, name, [remaining]) : [],
+  );
+
 const shown = (files: Files, { path: at = path, range, message }: NoEditReason): string =>
   `${range && files[at]?.split('\n')[lineAt(lineStarts(files[at]), range.start)]?.trim()} // ${message}`;
 
@@ -184,12 +189,53 @@ const atRuntime = (settings: string) => ({
   'config/runtime.exs': `import Config\nconfig :app, ${settings}\n`,
 });
 const linking = 'id |> Room.open() |> elem(1) |> Process.link()';
+const withHelper = (init: string) => ({
+  init: `${init}\n    {:ok, helper} = GenServer.start_link(Helper, id)\n    Process.put(:helper, helper)`,
+  'lib/helper.ex': `defmodule Helper do\n  use GenServer\n  def init(id), do: {:ok, id}\n  def handle_call(:pid, _, id), do: {:reply, self(), id}\nend\n`,
+  client:
+    'def helper(id), do: GenServer.call(via(id), :helper)\n  def handle_call(:helper, _, users), do: {:reply, Process.get(:helper), users}',
+});
 const atBoot = { 'children = [': 'children = [\n      {Task, fn -> Room.open(:lobby) end},' };
 const traps = 'Process.flag(:trap_exit, true)';
 const announcing = 'def terminate(_reason, [id | _]), do: Phoenix.PubSub.broadcast(PubSub, id, :closed)';
 const saving = (body: string) => ({
   server: 'Saving.save(user)',
   'lib/saving.ex': `defprotocol Saving do\n  def save(user)\nend\n\ndefimpl Saving, for: Map do\n  def save(user), do: ${body}\nend\n`,
+});
+const component = (body: string) => ({
+  'lib/board.ex': `defmodule Board do\n  use Phoenix.LiveComponent\n  def update(assigns, socket), do: {:ok, assign(socket, shown: ${body})}\nend\n`,
+});
+const injecting = (code: string) => ({
+  'use GenServer': 'use GenServer\n  use Members',
+  'lib/members.ex': `defmodule Members do\n  defmacro __using__(_) do\n    quote do\n      ${code}\n    end\n  end\nend\n`,
+});
+const listingAtBoot = (children: string) => ({
+  'Supervisor.start_link(children,': 'Supervisor.start_link(children ++ Extras.children(),',
+  'lib/extras.ex': `defmodule Extras do\n  def children, do: ${children}\nend\n`,
+});
+/** A server on each node that monitors the pages. */
+const onExit = (body: string, more = '') => ({
+  mount: 'Helper.watch(self(), id)',
+  'lib/helper.ex': helper(`def watch(pid, id), do: GenServer.call(__MODULE__, {:watch, pid, id})
+  def handle_call({:watch, pid, id}, _, pages), do: {:reply, Process.monitor(pid), Map.put(pages, pid, id)}
+  def handle_info({:DOWN, _, _, pid, reason}, pages) do
+    {id, others} = Map.pop(pages, pid)
+    ${body}
+    {:noreply, others}
+  end
+  ${more}`),
+});
+const withBot = (slot: string) => ({
+  'defp via': 'def via',
+  [slot]: 'Bot.start_link(1)',
+  'lib/bot.ex':
+    'defmodule Bot do\n  use GenServer\n  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: Room.via({:bot, id}))\nend\n',
+});
+const notes = (key: string) => ({
+  server: 'Helper.note(self(), user)',
+  mount: `Helper.note(${key}, id)`,
+  'lib/helper.ex': helper(`def note(key, value), do: GenServer.call(__MODULE__, {:note, key, value})
+  def handle_call({:note, key, value}, _, all), do: {:reply, all[key], Map.put(all, key, value)}`),
 });
 
 /** The edit has no conflict, and the edited project has each string. One that starts with `!` must be absent. */
@@ -335,6 +381,9 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
   ],
   "a caller's link to a room that traps exits": [{ init: traps, mount: linking }],
   "a caller's link to its own process": [{ mount: 'Process.link(spawn(fn -> :ok end))' }],
+  "a caller's link to a room that traps exits and has a helper": [{ ...withHelper(traps), mount: linking }],
+  'variables that are named like a limit or a credential': [{ server: '{System.get_env("MAX_USERS"), System.fetch_env!("MAPS_API_KEY")}' }],
+  "a setting beside one from a node's own variable": [atRuntime('secret: System.get_env("SECRET"), port: System.get_env("PORT")')],
   'an unrelated link': [{ 'lib/pids.ex': 'defmodule Pids do\n  def follow(pid), do: Process.link(pid)\nend\n' }],
   'a secret that each node derives from a setting': [secret(':crypto.hash(:sha256, System.fetch_env!("SECRET"))')],
   'a table that each node fills from a file': [
@@ -358,7 +407,39 @@ const edited: Readonly<Record<string, readonly [Variant, ...string[]]>> = {
   'a terminate/2 that only logs': [{ init: traps, client: 'def terminate(reason, _users), do: IO.inspect(reason)' }],
   'a terminate/2 that no supervisor runs': [{ client: announcing }],
   'a listing for the shutdown': [{ client: keys, '  use Application': '  use Application\n  def prep_stop(_state), do: Room.ids()' }],
+  "a test of a pid's node that also serves the others": [
+    { server: 'if node(user) == node(), do: Process.info(user), else: :erpc.call(node(user), Process, :info, [user], 500)' },
+  ],
   'a protocol of the project': [saving('user')],
+  "the process's pid in a component": [component('Process.alive?(assigns.room)'), 'App.ClusterRegistry.alive?(assigns.room)'],
+  'a clock in a component that gets no time': [component('System.monotonic_time()')],
+  'a callback from a macro': [injecting('def handle_call(:enter, {pid, _}, users), do: {:reply, Process.monitor(pid), users}')],
+  'other children from a function': [listingAtBoot('Enum.map([1, 2], &Worker.child_spec/1)')],
+  "a change at the exit of a node's own page": [onExit('if reason != :normal and id != "home", do: Room.join(id, :bot)')],
+  "the pids of a node's own pages": [
+    onExit(
+      'Room.join(id, :bot)',
+      'def handle_cast(:size, pages), do: {:noreply, Enum.map(pages, fn {pid, _} -> Process.info(pid) end) && pages}',
+    ),
+  ],
+  'a helper of the process that shares the function for its name': [withBot('init')],
+  ...Object.fromEntries(
+    ['Nanoid.generate()', 'UUID.uuid4() |> String.split("-") |> hd()', 'Enum.join(Enum.take_random(?A..?Z, 6))'].map((key) => [
+      `a new key beside a local database: ${key}`,
+      [{ ...repo('SQLite3'), 'Room.open(id)': `Room.open(${key})` }],
+    ]),
+  ),
+  'a name as the id of a child': [{ '{__MODULE__, id}': '%{id: via(id), start: {Room, :start_link, [id]}}' }],
+  'a process that starts another room': [{ server: '{:ok, _} = GenServer.start(__MODULE__, user, name: via(user))' }],
+  'a start with a new key behind a named process, beside a room with given keys': [
+    {
+      event: 'GenServer.call(Helper, :match)\n    Other.add(id)',
+      'lib/other.ex': other('', inRooms).replace(/ {2}def open.*\n/, ''),
+      'lib/helper.ex': helper(
+        'def handle_call(:match, _, state), do: {:reply, {:ok, _} = DynamicSupervisor.start_child(RoomSupervisor, {Other, Ecto.UUID.generate()}), state}',
+      ),
+    },
+  ],
 };
 
 for (const [name, [variant, ...parts]] of Object.entries(edited)) {
@@ -512,6 +593,7 @@ const conflicting: Readonly<Record<string, readonly [Variant, ...RegExp[]]>> = {
     /^GenServer\.call\(Helper.*next time/,
   ],
   'keys that may be ids of a local database': [repo('SQLite3'), /^use Ecto\.Repo/],
+  'a given UUID beside a local database': [{ ...repo('SQLite3'), 'Room.open(id)': 'Room.open(Ecto.UUID.cast!(id))' }, /^use Ecto\.Repo/],
   'a count in an address': [{ event: 'push_navigate(socket, to: ~p"/rooms/#{System.unique_integer()}")' }, /^push_navigate.*address/],
   "a caller's stream of a file": [
     { event: 'user = socket.assigns.upload |> File.stream!() |> Stream.map(&String.trim/1)' },
@@ -630,6 +712,26 @@ end
   ],
   'a link to a caller': [{ server: 'Process.link(user)' }, /^Process\.link.*trap exits/],
   "a caller's link to the room": [{ mount: linking }, /Process\.link.*in place of this link/],
+  "a caller's link to the helper of a room that traps exits": [
+    { ...withHelper(traps), mount: 'Process.link(Room.helper(id))' },
+    /Process\.link.*its helper/,
+  ],
+  "a caller's link to the pid that a helper gives": [
+    { ...withHelper(''), mount: 'Process.link(GenServer.call(Room.helper(id), :pid))' },
+    /Process\.link.*its helper/,
+  ],
+  'a link in a task of a room that traps exits': [
+    { init: traps, server: 'spawn_link(fn -> Process.link(user) end)' },
+    /Process\.link.*its helper/,
+  ],
+  "a node's own variable": [{ server: 'System.get_env("FLY_REGION")' }, /^System\.get_env.*`FLY_REGION` is the same/],
+  'a variable of which the name tells nothing': [{ server: 'System.fetch_env!("OFFSET")' }, /`OFFSET` is the same/],
+  'a variable with a computed name': [{ server: 'System.get_env(user)' }, /this variable is the same/],
+  "a setting from a node's own variable": [atRuntime('secret: System.get_env("NODE_SECRET")'), /^Application.*`NODE_SECRET`/],
+  "a term from a setting from a node's own variable": [
+    { ...atRuntime('worker: String.to_integer(System.get_env("WORKER_ID"))'), ...secret('Application.get_env(:app, :worker)') },
+    /^:persistent_term.*`WORKER_ID`/,
+  ],
   'a link by a server that gets the pid': [
     {
       mount: 'GenServer.cast(Helper, {:watch, elem(Room.open(id), 1)})',
@@ -681,6 +783,59 @@ end
     atRuntime('secret: System.get_env("SECRET") || Ecto.UUID.generate()'),
     /^Application\.fetch_env.*UUID/,
   ],
+  "the process's timer in a component": [
+    { server: 'Process.send_after(self(), :end, 9)', ...component('Process.read_timer(assigns.room.timer)') },
+    /read_timer.*its own timer/,
+  ],
+  'a monotonic time in a component': [
+    { '{:reply, :ok,': '{:reply, System.monotonic_time(),', ...component('assigns.ends - System.monotonic_time()') },
+    /assigns\.ends.*monotonic clock/,
+  ],
+  "a timer in a component's template": [
+    { 'lib/clock.ex': 'defmodule Clock do\n  def left(assigns), do: ~H"{Process.read_timer(@room.timer)}"\nend\n' },
+    /def left.*template/,
+  ],
+  "a caller's pid in a callback from a macro": [
+    injecting('def handle_call(:enter, {pid, _}, users), do: {:reply, Process.alive?(pid), users}'),
+    /:enter.*`quote`/,
+  ],
+  'a filter that keeps only local pids': [
+    { server: 'users = Enum.filter(users, fn pid -> node(pid) == node() end)' },
+    /node\(pid\).*a pid of another node/,
+  ],
+  'a guard that accepts only local pids': [
+    { client: 'def handle_cast({:watch, pid}, users) when node() == node(pid), do: {:noreply, [pid | users]}' },
+    /:watch.*a pid of another node/,
+  ],
+  'a callback that is delegated': [
+    {
+      client: 'defdelegate handle_info(message, users), to: Logic',
+      'lib/logic.ex': 'defmodule Logic do\n  def handle_info(user, _), do: {:noreply, File.write!("users", user)}\nend\n',
+    },
+    /File\.write!.*storage/,
+  ],
+  'a reply that another module builds': [
+    {
+      client: 'def handle_call(:view, _, users), do: Logic.view(users)',
+      'lib/logic.ex': 'defmodule Logic do\n  def view(users), do: {:reply, fn -> users end, users}\nend\n',
+    },
+    /def view.*this function/,
+  ],
+  "a change by an unknown library's callback": [
+    { 'lib/feed.ex': 'defmodule Feed do\n  use Chat.Consumer\n  def handle_event(event), do: Room.join(event.id, :bot)\nend\n' },
+    /:bot.*each node would change/,
+  ],
+  "a change at the exit of a node's last page": [onExit('if others == %{}, do: Room.join(id, :bot)'), /:bot.*each node would change/],
+  'a change after an exit that a helper function decides': [
+    onExit('leave(others, id)', 'defp leave(pages, id), do: if(pages == %{}, do: Room.join(id, :bot))'),
+    /:bot.*each node would change/,
+  ],
+  "a stop at the exit of a node's own page": [{ ...onExit('Room.close(id)'), client: closing }, /Room\.close.*each node would change/],
+  'a change at the exit of a process that all nodes watch': [
+    onExit('Room.join(id, :bot)', 'def handle_info({:entered, pid}, pages), do: {:noreply, Process.monitor(pid) && pages}'),
+    /:bot/,
+  ],
+  'a helper that the process links later, with the same function for its name': [withBot('server'), /^Bot\.start_link.*younger copy/],
   'an old OTP': [{ '.tool-versions': 'erlang 24.3\n' }, /erlang.*OTP 25/],
 };
 
@@ -692,11 +847,41 @@ for (const [name, [variant, ...patterns]] of Object.entries(conflicting)) {
   });
 }
 
+/** The severity of the one finding that remains after the edit. */
+const severities: Readonly<Record<string, readonly [Variant, 'warning' | 'info']>> = {
+  'a known cache': [{ server: 'Cachex.get(:seen, user)' }, 'warning'],
+  'a library that may cover the cluster': [{ server: ':mnesia.dirty_write({:seen, user, 1})' }, 'info'],
+  'an unknown library': [{ server: 'Names.pick(user)' }, 'info'],
+  'a stream in a message': [{ event: 'user = File.stream!(id) |> Stream.map(& &1)' }, 'warning'],
+  "an unknown library's value in a message": [{ event: 'user = Names.pick(id)' }, 'info'],
+  "a node's own variable": [{ server: 'System.get_env("FLY_REGION")' }, 'warning'],
+  'a variable of which the name tells nothing': [{ server: 'System.get_env("OFFSET")' }, 'info'],
+  'a named process with entries that others share': [notes('id'), 'warning'],
+  "a named process with an entry for each caller's pid": [notes('self()'), 'info'],
+  'a stop that a local table decides': [{ client: closing, event: 'if :ets.member(:empty, id), do: Room.close(id)' }, 'warning'],
+  'a stop that an unknown library decides': [{ client: closing, event: 'if Policy.allows?(user), do: Room.close(id)' }, 'info'],
+};
+
+for (const [name, [variant, expected]] of Object.entries(severities)) {
+  test(`remains as ${expected}: ${name}`, () => {
+    const findings = findingsAfter(outcomeOf(variant).after);
+    assert.deepEqual(
+      findings.map(({ severity }) => severity),
+      [expected],
+    );
+  });
+}
+
 const refused: Readonly<Record<string, readonly [Variant, RegExp]>> = {
   'a computed atom': [{ '{:via, Registry, {Rooms, id}}': ':"room_#{id}"' }, /defp via.*unique `Registry`/],
   'a registry from a setting': [{ '{Rooms, id}}': '{Application.get_env(:app, :rooms), id}}' }, /defp via.*which `Registry`/],
   'a child at boot': [{ 'children = [': 'children = [\n      {Room, :lobby},' }, /:lobby.*plain `Supervisor`/],
-  'a plain supervisor': [{ 'DynamicSupervisor.start_child': 'Supervisor.start_child' }, /start_child.*plain `Supervisor`/],
+  'children from a function': [listingAtBoot('[%{id: :lobby, start: {Room, :start_link, [:lobby]}}]'), /Extras.*plain `Supervisor`/],
+  'children from a capture': [listingAtBoot('Enum.map([1, 2], &Room.child_spec/1)'), /Extras.*plain `Supervisor`/],
+  'a plain supervisor': [
+    { 'DynamicSupervisor.start_child': 'Supervisor.start_child' },
+    /start_child.*plain `Supervisor`.*`DynamicSupervisor.start_child\/2` to get the edit/,
+  ],
   'several extra arguments': [{ 'name: RoomSupervisor': 'name: RoomSupervisor, extra_arguments: [1, 2]' }, /RoomSupervisor.*at most one/],
   'no full mesh': [{ 'rel/vm.args.eex': '-connect_all false\n' }, /connect_all.*does not span/],
   'hidden nodes': [{ 'rel/vm.args.eex': '-hidden\n' }, /hidden.*does not span/],
@@ -748,6 +933,54 @@ test("a listing's quick fix has a conflict if each node runs the listing by itse
   const forPage = fixIn({ mount: 'Room.ids()' });
   assert.deepEqual([forPage?.edits.map(({ newText }) => newText), forPage?.conflicts], [['App.ClusterRegistry.select'], undefined]);
   assert.match(fixIn({ 'lib/helper.ex': ticking('Room.ids()') })?.conflicts?.[0]?.message ?? '', /Each node runs this/);
+});
+
+test("a listing's quick fix has a conflict if its pids must be local, or if it may drain a node", () => {
+  const conflictsOf = (variant: Variant) => {
+    const listing = findingsAfter(outcomeOf(variant).after).find(({ message }) => message.includes('listing'));
+    return (listing?.suggestions?.()[0] ?? assert.fail()).conflicts?.map(({ message }) => message).join() ?? '';
+  };
+  const each = (body: string) => `def all, do: for({_, pid, _, _} <- DynamicSupervisor.which_children(RoomSupervisor), do: ${body})`;
+  assert.match(conflictsOf({ client: each('hd(Registry.keys(Rooms, pid))'), mount: 'Room.all()' }), /`Registry\.keys` on the node/);
+  assert.match(conflictsOf({ client: each('Process.info(pid)'), mount: 'Room.all()' }), /`Process\.info` on the node/);
+  assert.match(conflictsOf({ client: each('GenServer.stop(pid)') }), /no drain/);
+  assert.equal(conflictsOf({ client: each('GenServer.call(pid, :title)') }), '');
+  assert.equal(conflictsOf({ mount: 'Process.info(elem(Room.open(id), 1))\n    Registry.count(Rooms)' }), '');
+});
+
+test('a listing of children with names in :global is reported if a request reads only its own node', () => {
+  const reportedIn = (name: string, listing: string) => {
+    const room = base[path]
+      ?.replace('{:via, Registry, {Rooms, id}}', name)
+      .replace('# client', 'def all, do: DynamicSupervisor.which_children(RoomSupervisor)');
+    const files = { ...base, [path]: room ?? '', 'lib/page.ex': base['lib/page.ex']?.replace('# mount', listing) ?? '' };
+    return findingsAfter(files)
+      .map(({ message }) => message)
+      .join();
+  };
+  for (const name of ['{:global, {:room, id}}', '{:via, :global, {:room, id}}'])
+    assert.match(reportedIn(name, 'Room.all()'), /only this node.*`Room`/);
+  for (const [name, listing] of [
+    ['{:via, Registry, {Rooms, id}}', 'Room.all()'],
+    ['{:via, :gproc, {:n, :l, id}}', 'Room.all()'],
+    ['{:global, {:room, id}}', ''],
+    ['{:global, {:room, id}}', '[Room.all() | :erpc.multicall(Node.list(), Room, :all, [])]'],
+  ] as const)
+    assert.equal(reportedIn(name, listing), '', `${name} ${listing}`);
+});
+
+test('a listing of children with names in :global is not reported for a shared supervisor, or beside the name of its node', () => {
+  const countFor = (supervisor: string, body = 'LIST') => {
+    const room = base[path]
+      ?.replace('use GenServer', 'use GenServer\n  @local RoomSupervisor\n  @shared {:global, RoomSupervisor}')
+      .replace('{:via, Registry, {Rooms, id}}', '{:global, {:room, id}}')
+      .replace('child(RoomSupervisor', `child(${supervisor}`)
+      .replace('# client', `def all, do: ${body}\n  def shared, do: {:global, RoomSupervisor}`)
+      .replace('LIST', `DynamicSupervisor.which_children(${supervisor})`);
+    return findingsAfter({ ...base, [path]: room ?? '', 'lib/page.ex': base['lib/page.ex']?.replace('# mount', 'Room.all()') ?? '' })
+      .length;
+  };
+  assert.deepEqual([countFor('@local'), countFor('@shared'), countFor('shared()'), countFor('@local', '{node(), LIST}')], [1, 0, 0, 0]);
 });
 
 test('the caveat is short, and offers discovery only if nothing connects the nodes', () => {

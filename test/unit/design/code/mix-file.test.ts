@@ -1,4 +1,5 @@
 /** Tests the edits to mix.exs. */
+import { withLineBreaks } from '../../../../design/code/syntax';
 import '../../../support/parser';
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -90,7 +91,11 @@ test('packages go into the list that `deps:` has on every path, whatever it is c
     ['[deps: [{:plug, "1.0"}§]]', ''],
     ['[deps: libs()]', '  defp deps, do: [{:old, "1.0"}]\n  defp libs, do: [{:plug, "1.0"}§]\n'],
     ['[deps: deps()]', '  defp deps, do: Shared.all() ++ [{:plug, "1.0"}§]\n'],
-    ['[deps: deps()]', '  defp deps, do: [{:plug, "1.0"}§] |> Shared.pin()\n'],
+    ['[deps: deps()]', '  defp deps, do: [{:plug, "1.0"}§] |> Enum.uniq()\n'],
+    ['[deps: [@dev, {:a, "1.0"}§] |> Enum.filter(& &1)]', ''],
+    ['[deps: [{:a, "1.0"}§] |> Enum.reject(&is_nil/1)]', ''],
+    ['[deps: [{:plug, "1.0"}§] |> more(Mix.env())]', '  defp more(all, :dev), do: [{:credo, "1.0"} | all]\n  defp more(all, _), do: all\n'],
+    ['[deps: ([@dev] |> only(:dev)) ++ [{:plug, "1.0"}§]]', '  defp only(all, env), do: if(Mix.env() == env, do: all, else: [])\n'],
     ['[docs: [deps: [plug: "url"]], deps: [{:plug, "1.0"}§]]', ''],
   ] as const) {
     const text = projectWith(options, rest);
@@ -106,6 +111,14 @@ test('computed dependencies get an edit with a conflict, and a project without a
     conflicts?.map(({ path, line }) => `${path}:${line}`),
     ['mix.exs:2'],
   );
+  for (const deps of [
+    '[:a, :b] |> Enum.map(&{&1, in_umbrella: true})',
+    '[{:plug, "1.0"}] |> Shared.pin()',
+    '[{:plug, "1.0"}] |> Enum.filter(&(&1 in @wanted))',
+    '[{:plug, "1.0"}] |> Enum.filter(&(&1 in wanted))',
+    '[{:plug, "1.0"}] |> Enum.filter(&(&1 in [{:plug, "1.0"}]))',
+  ])
+    assert.equal(planFor(projectWith(`[deps: ${deps}]`)).conflicts?.length, 1, deps);
   const none = planFor(projectWith('Shared.project()'));
   assert.deepEqual([none.files, none.proposals], [[], undefined]);
   assert.match(none.notes.join(), /^Add `\{:ra, .* to `deps` in mix\.exs/);
@@ -132,7 +145,7 @@ test('the filter for drill files is added to project/0, after the filters that i
     options(`test_ignore_filters: [~r/a|b/, ${testIgnoreFilter}]`),
   );
   assert.equal(
-    withTestIgnoreFilter('defmodule A do\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n'),
+    withLineBreaks(withTestIgnoreFilter('defmodule A do\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n') ?? ''),
     `defmodule A do\n  def project,\n    do: [\n      app: :shop,\n      version: "1.0.0",\n      ${testIgnoreFiltersOption}\n    ]\nend\n`,
   );
 });
@@ -157,4 +170,26 @@ test('an application goes before a tail or keywords, and a key is left to the us
   assert.equal(added('[:logger | more()]'), application('[extra_applications: [:logger, :mnesia | more()]]'));
   assert.equal(added('[:logger, wx: :optional]'), application('[extra_applications: [:logger, :mnesia, wx: :optional]]'));
   assert.equal(withCallbackModule(application('[{:env, []} | more()]'), 'Shop.Application'), undefined);
+});
+
+test('an application is listed only if `application/0` or a release names it', () => {
+  const added = (options: string, started: string) =>
+    withApplication(
+      projectWith(
+        options,
+        `  @apps [:mnesia]\n  def application, do: [extra_applications: ${started}]\n  defp apps(:prod), do: [:mnesia]\n  defp apps(_), do: []\n`,
+      ),
+      'included_applications',
+      'mnesia',
+    ) ?? '';
+  for (const options of ['[dialyzer: [plt_add_apps: [:mnesia]]]', '[xref: [exclude: @apps]]'])
+    assert.match(added(options, '[:logger]'), /included_applications: \[:mnesia\]/, options);
+  for (const [options, started] of [
+    ['[]', '@apps'],
+    ['[]', '[:logger | apps(Mix.env())]'],
+    ['[]', '[mnesia: :optional]'],
+    ['[]', '~w(logger mnesia)a'],
+    ['[releases: [shop: [applications: [mnesia: :permanent]]]]', '[:logger]'],
+  ] as const)
+    assert.doesNotMatch(added(options, started) || 'included_applications', /included_applications/, `${options} ${started}`);
 });

@@ -4,13 +4,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withMaskedLiterals } from '../../../../core/elixir/tokens';
 import type { ChildList } from '../../../../core/project/additions/child-list';
+import { childListOf } from '../../../../core/project/additions/child-list';
 import { applyEdits, type TextEdit } from '../../../../core/text/positions';
 import { withProposals } from '../../../../design/code/changes';
 import { codeForDecision, codeForOption } from '../../../../design/code/code';
+import { variablesOf } from '../../../../design/code/deployment/existing';
 import { camelCase, snakeCase } from '../../../../design/code/names';
 import { recipes } from '../../../../design/code/recipes';
-import { childListOf, insertChildren, insertChildrenBeforeServer } from '../../../../design/code/supervision';
-import { factsIn } from '../../../../design/code/syntax';
+import { insertChildren, insertChildrenBeforeServer } from '../../../../design/code/supervision';
+import { factsIn, withLineBreaks } from '../../../../design/code/syntax';
 import type { GeneratedCode } from '../../../../design/code/types';
 import { decide } from '../../../../design/decide/decide';
 import type { OptionId } from '../../../../design/decide/ids';
@@ -163,7 +165,7 @@ test('an Oban that is configured gets the queue, Lifeline and the cron entry, an
     {Oban.Plugins.Cron, crontab: [{"0 3 * * *", Shop.Mail, args: %{id: "nightly"}}]}
   ]
 `;
-  assert.equal(text('config/config.exs'), config(expected));
+  assert.equal(text('config/config.exs'), config(`\n${expected}`));
   assert.equal(text(application), files[application]);
   assert.deepEqual(migrationsOf(code), []);
   assert.deepEqual((await generate(after, 'oban', 'job')).after, after);
@@ -311,6 +313,9 @@ test('an existing config key is kept with a note; comments and similar keys do n
   const own = await generate({ ...phoenix, 'config/prod.exs': 'import Config\nconfig :ra,\n  data_dir: ~c"/data"\n' }, 'ra', 'other');
   assert.doesNotMatch(own.text('config/runtime.exs'), /RA_DATA_DIR/);
   assert.match(own.notes, /config\/prod\.exs already has `config :ra, :data_dir`/);
+  assert.doesNotMatch(own.notes, /Production lacks it/);
+  const local = await generate({ ...phoenix, 'config/dev.exs': 'import Config\nconfig :ra, data_dir: ~c"data"\n' }, 'ra', 'other');
+  assert.match(local.notes, /config\/dev\.exs already has `config :ra, :data_dir`.* Production lacks it/);
   const other = 'import Config\n# config :ra, data_dir: "x"\nconfig :rabbit, data_dir: "x"\nconfig :ra, wal_max_entries: 1\n';
   assert.match((await generate({ ...phoenix, 'config/runtime.exs': other }, 'ra', 'other')).text('config/runtime.exs'), /RA_DATA_DIR/);
 });
@@ -458,7 +463,7 @@ function editedChildren(code: string, editOf: (list: ChildList) => TextEdit | un
   const [head, foot] = /^def/m.test(code) ? ['defmodule App do\n', '\nend'] : ['', ''];
   const list = childListOf([factsIn(head + code + foot)]);
   const edit = list && editOf(list);
-  return edit && applyEdits(head + code + foot, [edit]).slice(head.length, -foot.length || undefined);
+  return edit && withLineBreaks(applyEdits(head + code + foot, [edit])).slice(head.length, -foot.length || undefined);
 }
 
 const withChildren = (code: string, added: string[], after: string[]) => editedChildren(code, (list) => insertChildren(list, added, after));
@@ -482,19 +487,27 @@ test('supervisor children are inserted after their dependencies and before the e
     ['children = if(x, do: [A], else: []) ++ [B]', 'children = if(x, do: [A], else: []) ++ [B, New]'],
     ['alias Shop.{A, Repo}\n  children = [Repo, A]', 'alias Shop.{A, Repo}\n  children = [Repo, New, A]'],
     ['children = [A, x && B] |> Enum.filter(& &1)', 'children = [A, x && B, New] |> Enum.filter(& &1)'],
+    ['children = Enum.reject([A], fn one -> one == nil end)', 'children = Enum.reject([A, New], fn one -> one == nil end)'],
+    ['children = Enum.reject([A], &is_nil/1)', 'children = Enum.reject([A, New], &is_nil/1)'],
+    ['children = Enum.reject([A], &(&1 in [nil, false, []]))', 'children = Enum.reject([A, New], &(&1 in [nil, false, []]))'],
+    ['children = [A, (b || C)]', 'children = [A, (b || C), New]'],
+    ['children = [(web || Web.Endpoint)]', 'children = [New, (web || Web.Endpoint)]'],
     ['children = [A | more()]', 'children = [A, New | more()]'],
     ['children = [Shop.Repo | more()]', 'children = [Shop.Repo, New | more()]'],
     ['children = [\n    A # first\n    | more()\n  ]', 'children = [\n    A, # first\n    New\n    | more()\n  ]'],
-    [`children = [${long} | more()]`, `children = [\n    ${long},\n    New\n    | more()\n  ]`],
+    [`children = [${long} | more()]`, `children = [\n    ${long},\n    New | more()\n  ]\n`],
     ['children = [{A, %{a | b: 1}}, b || C, d |> e()]', 'children = [{A, %{a | b: 1}}, b || C, d |> e(), New]'],
     ['children = [A, pg: []]', 'children = [A, New, pg: []]'],
     ...[
       'children = [A | more(Shop.Repo)]',
       'children = [{A, true}] |> Enum.filter(&elem(&1, 1))',
+      'children = [A] |> Enum.filter(&(&1 in @enabled))',
+      'children = Enum.filter([A], enabled?)',
+      'children = Enum.filter([A], fn _ -> on? end)',
       'children = [:a] ++ [:b] |> Enum.map(&spec/1)',
       'children = all() --\n    off()',
-    ].map((one) => [one, `${one}\n\n  children =\n    children ++\n      [\n        New\n      ]`] as const),
-    ['children = all(:prod)', 'children = all(:prod)\n\n  children =\n    children ++\n      [\n        New\n      ]'],
+    ].map((one) => [one, `${one}\n\n  children = children ++ [New]`] as const),
+    ['children = all(:prod)', 'children = all(:prod)\n\n  children = children ++ [New]'],
   ] as const)
     assert.equal(withChildren(start(before), ['New'], ['Shop.Repo']), start(after));
   assert.equal(withChildren('Supervisor.start_link([A], [])', ['New'], []), 'Supervisor.start_link([A, New], [])');
@@ -514,6 +527,11 @@ test('children go before a tail that has the endpoint, unless the tail also star
   assert.equal(edited('Supervisor.start_link([A | db()] ++ List.wrap(Web.Endpoint), [])\ndefp db, do: [Shop.Repo]'), undefined);
 });
 
+test('the packages are fetched before a new repo is created', async () => {
+  const { code } = await generate(bareMixProject, 'postgres', 'counter');
+  assert.match(code.notes.map(({ text }) => text).join('\n'), /mix deps\.get.*mix ecto\.create.*mix ecto\.migrate/s);
+});
+
 test('a new repo starts before every other child', async () => {
   const application = (body: string) =>
     `defmodule Shop.Application do\n  def start(_type, _args) do\n    ${body}\n    Supervisor.start_link(children, strategy: :one_for_one)\n  end\nend\n`;
@@ -528,6 +546,27 @@ test('a new repo starts before every other child', async () => {
       assert.match(text('lib/shop/application.ex'), expected);
       assert.equal(text('lib/shop/application.ex').split('Shop.Repo').length, 2);
     }
+});
+
+test('of several lists, the longest gets the children, with a doubt', () => {
+  const branches = (children: string) =>
+    `if down? do\n  Supervisor.start_link([Page], [])\nelse\n  Supervisor.start_link([${children}], [])\nend`;
+  assert.equal(withChildren(branches('A, B'), ['New'], []), branches('A, B, New'));
+  assert.match(childListOf([factsIn(branches('A, B'))])?.doubt?.message ?? '', /several lists/);
+});
+
+test('a list has a doubt if the application can return another supervisor', () => {
+  const doubtOf = (body: string) => childListOf([factsIn(`defmodule App do\n  def start(_, _) do\n    ${body}\n  end\nend`)])?.doubt;
+  assert.ok(doubtOf('if web?(), do: Supervisor.start_link([A], []), else: App.Tree.start_link([])'));
+  assert.ok(doubtOf('if web?(), do: Supervisor.start_link([A], []), else: Supervisor.start_link(App.Tree, [])'));
+  assert.ok(doubtOf('{:ok, _} = Supervisor.start_link([Migrator], [])\n    App.Tree.start_link([])'));
+  assert.equal(doubtOf('{:ok, _} = Early.start_link([])\n    Supervisor.start_link([{Task, fn -> A.start_link() end}], [])'), undefined);
+  assert.equal(doubtOf('if Mix.env() == :test, do: Fake.start_link([]), else: Supervisor.start_link([A], [])'), undefined);
+});
+
+test('settings for an empty config file come after `import Config`', async () => {
+  const { text } = await generate({ ...phoenix, 'config/runtime.exs': '# Nothing yet.\n' }, 'redis', 'cart');
+  assert.match(text('config/runtime.exs'), /^import Config\n\n# Nothing yet\.\n\n# The connection/);
 });
 
 test('children go into an empty supervisor only if there is no other', () => {
@@ -761,4 +800,29 @@ test('a list of children that is only likely gets a conflict, and the other edit
 test('a module that the application only calls or aliases is not taken for a child', async () => {
   const body = 'alias Cluster.Supervisor, as: Discovery\n    Discovery.describe()\n    Supervisor.start_link([A], [])';
   assert.deepEqual(starting(await clusterIn({ [application]: startingWith(body) })), [application]);
+});
+
+test('only calls in production read environment variables', async () => {
+  const runtime = `import Config
+# System.get_env("IN_COMMENT")
+help = ~s[Use System.get_env("IN_STRING")]
+config :shop, label: "ECTO_IPV6"
+System.put_env("WRITTEN", "1")
+if config_env() == :dev, do: System.get_env("IN_DEVELOPMENT")
+System.fetch_env!(
+  "RA_DATA_DIR"
+)
+"PIPED" |> System.get_env("default")
+name = "NAMED"
+get_bool_from_path_or_env(dir, name)
+`;
+  const project = await factsAt({ 'mix.exs': mix(), 'config/runtime.exs': runtime });
+  assert.deepEqual(variablesOf(project), ['RA_DATA_DIR', 'PIPED', 'NAMED']);
+  assert.deepEqual(variablesOf(project, { onlyRequired: true }), ['RA_DATA_DIR']);
+});
+
+test('a comment that names dev_and_test.exs does not load it', async () => {
+  const files = { 'config/config.exs': 'import Config\n# import_config "dev_and_test.exs"\n', 'config/releases.exs': 'import Config\n' };
+  const { text } = await generate({ ...phoenix, ...files }, 'libcluster', 'other');
+  assert.match(text('config/config.exs'), /^if .* import_config\("dev_and_test.exs"\)/m);
 });

@@ -1,10 +1,11 @@
+import { factsOf, sourcesOf } from '../../../support/snippet-needs';
 import '../../../support/parser';
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { knownNamesIn } from '../../../../design/code/known-names';
 import { belongsIn, completionAt, readsBuildEnvironment } from '../../../../design/code/snippet-completion';
-import { bodyFor, isConfiguration, isTopology, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
+import { bodyFor, isConfiguration, isTopology, type SnippetTarget } from '../../../../design/code/snippets';
 import { expand, filesOf, snippet, snippets, snippetTexts } from '../../../support/snippets';
 
 const offered = (before: string, path = '/src/shop/lib/a.ex') =>
@@ -111,12 +112,13 @@ test('a completed snippet has the names of the project, whatever its folder is c
 });
 
 test('a snippet refers to the module that an earlier snippet defined', () => {
-  const known = knownNamesIn([
-    'defmodule Notes do\n  # @behaviour :ra_machine\nend',
-    expand(snippet('ra-cluster'), 'lib/shop/ledger.ex'),
-    expand(snippet('ids-snowflake'), 'lib/shop/ids.ex'),
-    expand(snippet('one-instance'), 'lib/shop/mailer.ex'),
-  ]);
+  const sources = sourcesOf({
+    'mix.exs': 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n',
+    'lib/shop/ledger.ex': expand(snippet('ra-cluster'), 'lib/shop/ledger.ex'),
+    'lib/shop/ids.ex': expand(snippet('ids-snowflake'), 'lib/shop/ids.ex'),
+    'lib/shop/mailer.ex': expand(snippet('one-instance'), 'lib/shop/mailer.ex'),
+  });
+  const known = knownNamesIn('defmodule Notes do\n  # @behaviour :ra_machine\nend', undefined, sources);
   assert.match(inserted('ra-config', { project, known }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
   assert.match(inserted('ra-config', { known }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
   assert.match(inserted('ra-query', { project, known }), /\{Shop\.Ledger\.Machine, :query, \[:get/);
@@ -126,7 +128,7 @@ test('a snippet refers to the module that an earlier snippet defined', () => {
 
 test('a snippet takes a module name that is free', () => {
   const head = (...names: string[]) => {
-    const known = knownNamesIn([names.map((name) => `defmodule ${name} do\nend\n`).join('')]);
+    const known = knownNamesIn(names.map((name) => `defmodule ${name} do\nend\n`).join(''));
     return inserted('ra-cluster', { project, path: 'lib/shop/orders.ex', known }).split('\n')[0];
   };
   assert.equal(head('Shop.Order'), 'defmodule Shop.Orders do');
@@ -134,12 +136,18 @@ test('a snippet takes a module name that is free', () => {
   assert.equal(head('Shop.Orders', 'Shop.Orders.Raft'), 'defmodule Shop.Orders.Raft2 do');
 });
 
+test('a snippet takes no module name that another file defines', async () => {
+  const mix = 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n';
+  const facts = await factsOf({ 'mix.exs': mix, 'lib/legacy.ex': 'defmodule Shop do\n  defmodule Orders do\n  end\nend\n' });
+  assert.match(inserted('ra-cluster', { project: facts, path: 'lib/shop/orders.ex' }), /^defmodule Shop\.Orders\.Raft do/);
+});
+
 test('a second topology takes a free name, and nothing else in it changes', () => {
-  const namesIn = (text: string) => [...new Set(knownNamesIn([text]).topologies)];
+  const namesIn = (text: string) => [...new Set(knownNamesIn(text).topologies)];
   for (const { prefix } of snippets.filter(isTopology)) {
     const first = inserted(prefix, { project });
-    const second = inserted(prefix, { project, known: knownNamesIn([first]) });
-    const [[name, ...others], third] = [namesIn(second), inserted(prefix, { project, known: knownNamesIn([`${first}\n${second}`]) })];
+    const second = inserted(prefix, { project, known: knownNamesIn(first) });
+    const [[name, ...others], third] = [namesIn(second), inserted(prefix, { project, known: knownNamesIn(`${first}\n${second}`) })];
     assert.deepEqual([namesIn(first), others, namesIn(third)], [['shop'], [], [`${name}2`]], prefix);
     assert.equal(second.replaceAll(new RegExp(`(?<=topologies: \\[\\s*)${name}:`, 'g'), 'shop:'), first, prefix);
   }
@@ -155,13 +163,6 @@ test('the usual snippet comes first, and long ones come last', () => {
   const [, ...others] = offered('ra-');
   const isLong = others.map((prefix) => snippet(prefix).body.length > 250);
   assert.equal(isLong.indexOf(true), isLong.lastIndexOf(false) + 1);
-});
-
-test("completion reads few files of a large project, among them its state machine and the application's children", () => {
-  const wanted = ['lib/shop/z/stock_machine.ex', 'lib/shop/z/ledger.ex'];
-  const paths = [...Array.from({ length: 1000 }, (_, index) => `lib/shop/a${index}.ex`), ...wanted];
-  const read = likelySources(paths, { ...project, supervisors: ['app.ex'], files: new Map([['app.ex', '[Shop.Z.Ledger]']]) });
-  assert.deepEqual([read.length, ...read.slice(0, 2)], [50, ...wanted]);
 });
 
 test('a snippet that reads the environment is listed in every configuration file, and belongs in none that a build evaluates', () => {

@@ -3,12 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { codeForOption } from '../../../../design/code/code';
 import { developmentSettings } from '../../../../design/code/deployment/topology';
-import { withLineBreaks } from '../../../../design/code/line-breaks';
 import { withDevelopmentFirst } from '../../../../design/code/snippet-discovery';
 import { sampleOf } from '../../../../design/code/snippet-match';
 import { snippetsInDocument } from '../../../../design/code/snippet-needs';
 import { needsModule, placeOfStarter, starterOffers, starterSnippets } from '../../../../design/code/snippet-starters';
 import { applicationModule } from '../../../../design/code/supervision';
+import { withLineBreaks } from '../../../../design/code/syntax';
 import { type Files, factsOf, needsOf, offersOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
 
@@ -260,7 +260,7 @@ test('a topology mentions other discovery only beside DNSCluster', async () => {
 test('the topology for development is the wizard’s, and is offered first only beside discovery', async () => {
   assert.equal(sampleOf(snippet('libcluster-dev')).trim(), withLineBreaks(developmentSettings('my_app')).trim());
   const offeredIn = async (files: Files) =>
-    withDevelopmentFirst(starterSnippets(snippets), [await factsOf(files)]).map((one) => one.snippet.prefix + (one.reason ? '!' : ''));
+    withDevelopmentFirst(starterSnippets(snippets), await factsOf(files)).map((one) => one.snippet.prefix + (one.reason ? '!' : ''));
   assert.deepEqual((await offeredIn(fresh)).slice(0, 2), ['ra-cluster', 'libcluster-topology']);
   for (const files of [withDnsCluster, await accept('libcluster-kubernetes', runtime)])
     assert.deepEqual((await offeredIn(files)).slice(0, 3), ['ra-cluster', 'libcluster-dev!', 'libcluster-topology']);

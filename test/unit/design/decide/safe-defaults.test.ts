@@ -123,7 +123,7 @@ test('for a cache alone, “A moment” leads to a broadcast, and Redis has a st
   assert.equal(choicesFor('configuration')[0]?.text, 'Not at all');
   const { selected } = reportFor({ kind: 'cache', late: 'now', purge: true });
   assert.equal(selected.option, 'redis');
-  assert.match(selected.steps.join(' '), /`delete\/1` after the source has changed/);
+  assert.match(selected.steps.join(' '), /`delete\/1` after the change is committed/);
 });
 
 test('what another answer would change names the other assumptions that it overturns', () => {

@@ -6,7 +6,7 @@ import { rules } from '../../../../core/rules/index';
 import { decide } from '../../../../design/decide/decide';
 import { readSituation } from '../../../../design/decide/situation';
 import type { Situation } from '../../../../design/decide/types';
-import { upsert } from '../../../../design/shared/learnings';
+import { plainTitleOf, upsert } from '../../../../design/shared/learnings';
 import { answerMarkdown } from '../../../../design/show/answer';
 import { decisionSection } from '../../../../design/show/document';
 import { reportOf } from '../../../../design/show/report';
@@ -103,4 +103,10 @@ test('investigations name snippets that exist', () => {
   const prefixes = [...text.matchAll(/snippets? `([^`]+)`(?: and `([^`]+)`)?/g)].flatMap(([, ...named]) => named.filter(Boolean));
   assert.ok(prefixes.includes('crdt-pn-counter'));
   for (const prefix of prefixes) snippet(prefix);
+});
+
+test('the title of a section in a message has no Markdown, and no link', () => {
+  const lesson = gotchaOfRule({ ...rule, summary: 'A `:ra` machine reads *the* clock.' });
+  assert.equal(plainTitleOf(lesson), 'A :ra machine reads *the* clock');
+  assert.equal(plainTitleOf(sectionOf({ kind: 'state', design: '[a](command:b)' })), 'Distributed design: [a] (command:b)');
 });

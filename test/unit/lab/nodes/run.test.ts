@@ -13,10 +13,7 @@ test('after a blocked connection, an error puts the flags before its own remedy,
 
   run.noteBlocked({ target: 'connect to pay.test:8080', host: 'pay.test:8080' });
   run.explain(run.explain(error));
-  assert.match(
-    error.message,
-    /^the application tried to connect .* --ignore-host pay\.test:8080\. Try a flag first, since that may be why /,
-  );
+  assert.match(error.message, /^the application tried to connect .* --ignore-host pay\.test:8080\. Try that first, since that may be why /);
   assert.ok(error.message.endsWith(original));
   assert.equal(error.message.split('--allow-host').length, 2);
 });

@@ -235,6 +235,17 @@ test('harm is ranked: a lost amount, then an extra row, an overwritten value, an
   assert.deepEqual([both.effect, both.differences[0]], [failureOf(lostVote).effect, 'polls.votes: 1; in a serial order: 2']);
 });
 
+test('a failure has its sentences, and a brief form for a list', () => {
+  const named = (b: string, story = extraRow) =>
+    describeFailure('schedule', failureOf(story), scenarioOf(recorded('add')), { a: 'add', b });
+  assert.equal(named('add').brief, 'add twice: two `chores` rows instead of one');
+  assert.equal(named('put').brief, 'add with put: two `chores` rows instead of one');
+  const title = (name: string) => table('people', { name });
+  const { sentences, message } = named('add', { before: title('Al'), serial: title('Bo'), actual: title('Dr. No') });
+  assert.match(sentences[0] ?? '', /^add races with itself: .*Dr\. No.* where any serial order leaves .*Bo.*\.$/);
+  assert.equal(sentences.join(' '), message);
+});
+
 test('of several lost amounts, the one that was read first is reported', () => {
   const balances = (n: number) => Object.assign({}, ...['customers', 'loans', 'rates'].map((name) => ({ [name]: [{ balance: `${n}` }] })));
   const [history, run] = historyOf({ before: balances(90), serial: balances(70), actual: balances(80) });
@@ -441,17 +452,16 @@ test('a different mail subject is info, and a different recipient or an extra ma
   );
 });
 
-test('a different subject in one schedule does not hide an extra mail in the next', async () => {
-  const mails = (...subjects: readonly string[]): Rows => ({ 'mail:sent': subjects.map((subject) => ({ to: 'ann', subject })) });
+/** Examines calls of three steps. A switch after one step leaves the rows `first`, and a later switch leaves `later`. */
+async function failuresOfSchedules(serial: Rows, first: Rows, later: Rows, hasDatabase = true) {
   const [history, run] = historyOf({ serial: {}, actual: {} });
   const stage: Stage = {
     history: { ...history, runs: [] },
-    hasDatabase: true,
+    hasDatabase,
     names: { a: 'invite', b: 'invite' },
     tables: () => [],
     wroteMemory: () => false,
     checkCompared() {},
-    // The first call has three steps. A switch after one changes the subject, and one after two sends both mails.
     async run({ order, prefix = [] }) {
       const actors = order === undefined ? prefix : [...order].flatMap((side) => [side, side, side]);
       const steps = actors.map((side, index) => ({
@@ -459,16 +469,30 @@ test('a different subject in one schedule does not hide an extra mail in the nex
         actor: side,
         alternatives: index < 3 ? ['b'] : [],
       }));
-      const rows = order === undefined ? (prefix.indexOf('b') === 1 ? mails('Confirm') : mails('Welcome', 'Welcome')) : mails('Welcome');
+      const rows = order === undefined ? (prefix.indexOf('b') === 1 ? first : later) : serial;
       return { ...run, ...(order !== undefined && { order }), steps, rows };
     },
   };
   const examination = new Examination({ ...scenarioOf(recorded('invite')), optional: true }, stage, defaultLimits, () => {});
   await examination.run();
-  assert.deepEqual(
-    examination.failures.map(({ severity }) => severity),
-    ['warning', 'info'],
-  );
+  return examination.failures.map(({ severity }) => severity);
+}
+
+const mailsToAnn = (...subjects: readonly string[]): Rows => ({ 'mail:sent': subjects.map((subject) => ({ to: 'ann', subject })) });
+
+test('a different subject in one schedule does not hide an extra mail in the next', async () => {
+  const found = await failuresOfSchedules(mailsToAnn('Welcome'), mailsToAnn('Confirm'), mailsToAnn('Welcome', 'Welcome'));
+  assert.deepEqual(found, ['warning', 'info']);
+});
+
+test("one schedule's warning does not hide another's error, whichever comes first", async () => {
+  const serial = { ...mailsToAnn('Welcome'), users_tokens: [{ context: 'login' }] };
+  const extraMail = { ...serial, ...mailsToAnn('Welcome', 'Welcome') };
+  const noToken = { ...serial, users_tokens: [] };
+  assert.deepEqual(await failuresOfSchedules(serial, extraMail, extraMail), ['warning']);
+  assert.deepEqual(await failuresOfSchedules(serial, extraMail, noToken), ['error']);
+  assert.deepEqual(await failuresOfSchedules(serial, noToken, extraMail), ['error']);
+  assert.deepEqual(await failuresOfSchedules(serial, extraMail, noToken, false), ['error']);
 });
 
 test('a written race in SQL is confirmed without restarts, unless unseen state may hide or fake its failure', async () => {

@@ -29,3 +29,10 @@ test('there is no file if a secret is escaped in another way', () => {
   assert.equal(lastLineWith(['correct&horse7battery'], 'correct\\u0026horse7battery'), undefined);
   assert.equal(lastLineWith(['correct&horse7battery'], 'correct horse'), 'correct horse');
 });
+
+test('short secrets get different stand-ins, and words that contain them stay', () => {
+  assert.equal(
+    lastLineWith(['a81Kq2', 'b92Lr3', 'sunshine'], `Sunshine.f(:sunshine, "a81Kq2", "key b92Lr3", 'sunshine', "xa81Kq2")`),
+    `Sunshine.f(:sunshine, "stand1", "key stand2", 'standin3', "xa81Kq2")`,
+  );
+});

@@ -1,15 +1,18 @@
 /** The verdict of `netsplit verify` on a drill that fails in only some runs. */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { verifyAnswer } from '../../../../cli/src/assistant/verify-answer';
-import { noColours } from '../../../../cli/src/terminal/text';
+import { paint } from '../../../../cli/src/lab/paint';
+import { parseArguments } from '../../../../cli/src/options/arguments';
 import { oldFailuresOf } from '../../../../cli/src/verify/old-failures';
-import { formatVerdict, nextStep } from '../../../../cli/src/verify/text';
+import { verifyView } from '../../../../cli/src/verify/view';
 import { verificationOf } from '../../../../client/src/verify/verdict';
+import type { FrontEnd } from '../../../../core/lab/advice';
 import { randomFrom } from '../../../../design/simulate/random';
 import type { Check, Failure, Verdict, VerifyRun } from '../../../../lab/verify/result';
 import { verdictOf } from '../../../../lab/verify/verdict';
+import { saidTo } from '../../../support/audience';
 
 const failureIn = (repetitions: readonly number[], rule = 'drill-assertion-fails') =>
   ({
@@ -110,32 +113,27 @@ test('the runs of a silenced failure do not count for a rare one that is gone', 
 test('the terminal, the manual, the assistant and the editor show the rate and the runs that would tell', () => {
   const [before, after] = [drill(1, 3), drill(0, 3)];
   const run = runOf([before], [after]);
-  const verdict = verdictOf(run);
   const doubt = 'cart: it failed in 1 of 3 runs at HEAD, so 3 runs without that failure may be chance.';
   const [row, next] = ['  passed  cart  3 times; failed at HEAD in 1 of 3 runs', 'Run it again with `--repeat 34`.'];
+  const viewFor = (frontEnd: FrontEnd) =>
+    saidTo(frontEnd, 'verify', () =>
+      verifyView({ ...run, commit: 'abc' } as never, verdictOf(run), String, { parsed: parseArguments([], {}) } as never),
+    );
   assert.equal(
-    formatVerdict(run, verdict, false, String, noColours),
-    `${row}\n\nat HEAD: cart: No. (a.drill.exs:7)\n  left: 1\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n`,
+    paint(viewFor('terminal')),
+    `${row}\n\nat HEAD: cart: No. (a.drill.exs:7)\n  left: 1\n\ncannot tell: ${doubt} Use \`--repeat 34\` to tell.\n\nInconclusive: ${doubt}\n${next}\n`,
   );
-  assert.equal(nextStep(run, verdict, {} as never, String), next);
   assert.ok(readFileSync('docs/lab/verify.md', 'utf8').includes(`${row}\n…\n${next}`));
 
-  const checks = [{ kind: 'drill', name: 'cart', before: { ...before, failures: [] }, after: { ...after, failures: [] } }] as const;
-  const report = {
-    ...verdict,
-    findings: [],
-    failedBefore: oldFailuresOf(run.before, String),
-    against: { ref: 'HEAD', commit: 'abc' },
-    checks,
-  };
   assert.match(
-    verifyAnswer(report, ''),
-    /cart: failed at HEAD in 1 of 3 runs, now passed 3 times\.\nat HEAD: cart: No\. \(a.drill.exs:7\)\n {2}left: 1\n.*Run it again with `repeat: 34`\.$/s,
+    paint(viewFor('assistant')),
+    /cart {2}3 times; failed at HEAD in 1 of 3 runs\n.+left: 1\n.*Run it again with `repeat: 34`\.\n$/s,
   );
-  const page = verificationOf(report);
+  const inEditor = viewFor('editor');
+  const page = verificationOf(inEditor, inEditor.comparison ?? assert.fail());
   assert.equal(page.checks[0]?.before, 'failed in 1 of 3 runs');
   assert.match(page.reasons[0]?.message ?? '', /Use `repeat 34` in a drill file to tell\.$/);
-  assert.deepEqual(page.reasons[1], { message: 'At HEAD: cart: No. (a.drill.exs:7) left: 1' });
+  assert.deepEqual(page.reasons[1], { message: 'At HEAD: cart: No. (a.drill.exs:7)\n  left: 1' });
 });
 
 test('a failure without details shows its last step', () => {

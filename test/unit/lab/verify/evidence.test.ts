@@ -115,11 +115,14 @@ test('a fix says what ran, and asks for a review only if a note is about a chang
 });
 
 test('a verdict names the tests that failed', () => {
-  assert.match(judgeTests(suite(mixed), suite({ buys: false, broken: false })).conclusion, /^Worse.+Shop buys and Shop broken fail\)\.$/);
+  assert.match(judgeTests(suite(mixed), suite({ buys: false, broken: false })).conclusion, /^Worse.+\(Shop buys fails\)\.$/);
+  const withNew = suite({ buys: false, broken: false, added: false });
+  assert.match(judgeTests(suite(mixed), withNew).conclusion, /^Worse.+\(Shop buys fails\)\.$/);
+  assert.match(judgeTests(suite(mixed), suite({ ...mixed, added: false })).conclusion, /^Not fixed.+\(Shop added fails\)\.$/);
   const many = suite({ ok: true, a: false, b: false, c: false, d: false, e: false });
   assert.match(judgeTests(many, many).conclusion, /^Fixed.+, but Shop a, Shop b, Shop c and 2 more tests fail\.$/);
   const broken = suite({ a: false, b: false, c: false, d: false, e: false, ok: false });
-  assert.match(judgeTests(many, broken).conclusion, /^Worse.+\(Shop ok, Shop a, Shop b and 3 more tests fail\)\.$/);
+  assert.match(judgeTests(many, broken).conclusion, /^Worse.+\(Shop ok fails\)\.$/);
 });
 
 test('a fix does not credit scenarios that checked none of the code', () => {

@@ -14,6 +14,8 @@ const place = { path: 'lib/shop.ex', line: 3 };
 const failure = (rule = 'race-not-serializable', message = 'Two winners.'): RaceFailure => ({
   rule,
   message,
+  sentences: [message],
+  brief: message,
   place,
   severity: 'error',
   kind: 'state',
@@ -242,6 +244,17 @@ test('the verdict mentions an accepted loss of availability, which does not excu
   assert.match(conclusion, /^Fixed: .* accepted loss of availability/);
   assert.match(reasons[0]?.message ?? '', /no longer holds "leader".*all must agree/);
   assert.equal(compare([failed(lastItem)], [passed({ ...race([ok, ok], [1, 1, 1]), acceptUnavailable })]).verdict, 'worse');
+});
+
+test('a call that now crashes is worse, and accept_unavailable is suggested only for a refusal', () => {
+  const reasonFor = (now: Partial<ScriptCall>) => {
+    const calls = script(['whole', '{:error, :no_quorum}']).calls.map((run) => run.map((call) => ({ ...call, ...now })));
+    return compare([failed(script(['whole', ':ok']))], [passed({ calls })]).reasons[0];
+  };
+  assert.equal(reasonFor({})?.isAcceptable, true);
+  const crash = reasonFor({ answer: '(KeyError) key :id not found', class: { kind: 'raised' } });
+  assert.deepEqual([crash?.kind, crash?.isAcceptable], ['worse', undefined]);
+  assert.match(crash?.message ?? '', /succeeded without a fault, and now crashes: \(KeyError\)/);
 });
 
 test('a suppressed failure prevents the verdict `fixed` if the suppression is new or nothing else was fixed', () => {

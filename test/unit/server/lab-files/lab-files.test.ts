@@ -7,9 +7,10 @@ import { draftDrillFile, drafters } from '../../../../core/drafts/drill-draft';
 import { createExtractor } from '../../../../core/elixir/extract';
 import { raceShapesByRule } from '../../../../core/lint/race-shapes';
 import { rules } from '../../../../core/rules';
-import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
+import { testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
 import { drillMixEnv } from '../../../../lab/drill/drill';
 import { draftRaceFile } from '../../../../server/src/lab-files/race-draft';
+import { outlineOf } from '../../../../server/src/lab-files/script-outline';
 import { drillsIn, racesIn } from '../../../../server/src/lab-files/test-items';
 import { marksIn } from '../../../support/carets';
 import { casesOf } from '../../../support/rule-cases';
@@ -215,10 +216,20 @@ test('racesIn lists only races, and drillsIn only drills', () => {
 });
 
 test('test_ignore_filters is advised until mix.exs ignores that kind of file', () => {
-  const onlyRaces = 'test_ignore_filters: [~r/\\.race\\.exs$/]';
-  assert.ok(ignoreFilterAdviceFor(onlyRaces, 'drill')?.endsWith(testIgnoreFiltersOption));
-  assert.equal(ignoreFilterAdviceFor(onlyRaces, 'race'), undefined);
-  for (const mixExs of [testIgnoreFiltersOption, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
+  const outline = (options: string, rest = '') =>
+    outlineOf(extract('mix.exs', `defmodule Shop.MixProject do\n  ${rest}\n  def project, do: [${options}\n]\nend\n`));
+  const both = ['race', 'drill'];
+  const cases: readonly (readonly [options: string, unignored: readonly string[], rest?: string])[] = [
+    [testIgnoreFiltersOption, []],
+    ['test_ignore_filters: [~r/\\.race\\.exs$/]', ['drill']],
+    ['test_ignore_filters: @ignored', ['race'], '@ignored [~r/\\.drill\\.exs$/]'],
+    ['test_ignore_filters: [&lab?/1]', ['drill'], 'defp lab?(path), do: path =~ ".race.exs"'],
+    ['apps_path:\n  @apps', [], '@apps "apps"'],
+    [`app: :shop # apps_path: "apps", ${testIgnoreFiltersOption}`, both],
+    ['description: "apps_path: none", aliases: [race: "cmd netsplit race a.race.exs"]', both],
+  ];
+  for (const [options, unignored, rest] of cases) assert.deepEqual(outline(options, rest)?.unignored, unignored, options);
+  assert.equal(outline('app: ('), null);
 });
 
 test('the drill confirmation prompt and the netsplit.drill.env description name the MIX_ENV that drills use', () => {

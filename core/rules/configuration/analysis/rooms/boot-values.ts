@@ -7,26 +7,60 @@ import { calledFunction } from '../../../../analysis/values/data-flow';
 import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
 import { everything, type Selectors } from '../../../../analysis/values/flow/parts';
 import { calledName, keywordValue } from '../../../../elixir/ir';
-import { bootInputs, isFreshResult } from '../../../../libraries/any-node';
+import { bootInputs, isFreshResult, isNodeVariable, isSharedVariable } from '../../../../libraries/any-node';
 import { splitName } from '../../../../libraries/functions';
 import { isKnownCall } from './known-calls';
-import type { At } from './tie';
+import type { At, Tie } from './tie';
 
 /** A path that makes a call a source, while the trace goes on through it. */
 const asCall: Selectors = ['call'];
 
-const inputs = defineFlow<string>('inputs of values stored at boot', {
-  from: (_, e, path) => path === asCall && calledName(e),
+interface Input {
+  readonly calls: string;
+  /** The name of the variable, or the key of the setting, that the call reads. */
+  readonly name?: string | undefined;
+}
+
+const readsVariable = /^System\.(?:get|fetch)_env/;
+const readsSetting = /^Application\.(?:get|fetch)_env/;
+
+const inputs = defineFlow<Input>('inputs of values stored at boot', {
+  from: (file, e, path) =>
+    path === asCall && e.kind === 'call' && { calls: calledName(e), name: constantOf(file, e.args[e.module === 'System' ? 0 : 1]) },
   besides: (file, e) => (e.kind === 'call' && e.module && !calledFunction(file, e) ? [[e, asCall]] : []),
   isComputed: true,
 });
 
-/** Returns a call behind the values that is not known to give each node the same result. */
-export function ownInputOf(code: Code, values: readonly At[]): string | undefined {
+type Advice = Pick<Tie, 'message' | 'isUncertain'>;
+
+/** Returns what to do about the first input of the values that is not known to be the same on each node. */
+export function ownInputAdvice(code: Code, values: readonly At[]): Advice | undefined {
   const isSame = (calls: string): boolean =>
     code.functionsNamed(calls).length > 0 ||
     (!isFreshResult(calls) && (utilityModules.has(splitName(calls).module) || bootInputs.test(calls) || isKnownCall(code, { calls })));
-  return values.flatMap(({ file, e }) => inputs.into(file, e, code, [everything]).sources).find(({ found }) => !isSame(found))?.found;
+  const inputsOf = (all: readonly At[]) =>
+    all.flatMap(({ file, e }) => inputs.into(file, e, code, [everything]).sources).map(({ found }) => found);
+  const direct = inputsOf(values);
+  const keys = direct.flatMap(({ calls, name }) => (name && readsSetting.test(calls) ? name : []));
+  const all = keys.length > 0 ? [...direct, ...inputsOf(runtimeSettingsOf(code, keys))] : direct;
+  const own = all.find(({ calls }) => !isSame(calls));
+  if (own)
+    return {
+      message: `Give all nodes the same value for this, since each computes its own from \`${own.calls}\` at boot.`,
+      isUncertain: !isFreshResult(own.calls),
+    };
+  return variableAdvice(all.flatMap(({ calls, name }) => (readsVariable.test(calls) ? [name] : [])));
+}
+
+/** `names` has the variables as they are written, and undefined for a computed one. */
+export function variableAdvice(names: readonly (string | undefined)[]): Advice | undefined {
+  const unshared = names.map((name) => name?.replaceAll('"', '') ?? '').filter((name) => !isSharedVariable(name));
+  const own = unshared.find(isNodeVariable) ?? unshared[0];
+  if (own === undefined) return undefined;
+  return {
+    message: `Check that ${own ? `\`${own}\`` : 'this variable'} is the same on every node, since a shared process reads that of the node where it runs.`,
+    isUncertain: !isNodeVariable(own),
+  };
 }
 
 /** Returns what the configuration that each node evaluates at its boot gives to these keys. */

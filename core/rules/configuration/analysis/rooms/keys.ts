@@ -13,7 +13,7 @@ import type { Place } from '../../../../text/positions';
 import { reposOf } from './known-calls';
 import type { Rooms } from './rooms';
 import { callsInFilesWith } from './server-code';
-import { callAt, type Tie, tie } from './tie';
+import { callAt, possibleTie, type Tie, tie } from './tie';
 
 const counters = defineFlow('counters in keys', {
   from: (_, e) =>
@@ -35,13 +35,16 @@ export function* keyTies({ code, members }: Rooms): Iterable<Tie> {
     const { file, e } = callAt(code, site) ?? {};
     for (const { at, expr } of file && e?.args[1] ? counters.into(file, e.args[1], code, [everything]).sources : [])
       if (expr?.kind !== 'binary')
-        yield tie(at, "If this count in a page's address is a key, make it random, since two nodes would count up to the same one.");
+        yield possibleTie(
+          at,
+          "If this count in a page's address is a key, make it random, since two nodes would count up to the same one.",
+        );
   }
   for (const { name, adapter, path } of reposOf(code)) {
     const file = serverAdapterPattern.test(adapter) ? undefined : code.factsAt(path);
     const use = file && findModule(file, name)?.uses.find(({ module }) => module === repoModule);
     if (use)
-      yield tie(
+      yield possibleTie(
         { path, range: use.range },
         "If a row's id is a key, use a database that all nodes share, since each node's own would give out the same ids.",
       );

@@ -3,22 +3,32 @@
  * same on every node, or use something local that no other code uses.
  */
 
-import { type CallSite, callersOfFunction, stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callersOfFunction, libraryEntryOf, stepAt } from '../../../../analysis/calls/call-graph';
 import type { NamedServer } from '../../../../analysis/servers/process-names';
-import { isInRequest, sendsTo, startsOf } from '../../../../analysis/servers/server-calls';
-import { everyCallPath } from '../../../../analysis/solver/call-paths';
-import { roleOf } from '../../../../analysis/sources/file-role';
+import { sendsTo, startsOf } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../../analysis/values/data-flow';
-import { laggingCalls } from '../../../../libraries/any-node';
+import { laggingCalls, localCalls, usesRepo } from '../../../../libraries/any-node';
 import { splitName } from '../../../../libraries/functions';
 import { distinctBy } from '../../../../text/collections';
 import { functionsCalled, functionsRunAt, isDynamic, namesCalledAt } from './called-names';
 import { isKnownCall } from './known-calls';
+import { isOwnPid } from './pids';
 import { wordOf } from './registry-uses';
 import { resourceTies, storeAt } from './resources';
 import type { Rooms } from './rooms';
-import { callsBelowSites, callsInCallbacks, callsInFilesWith, isAmong, isRunByName, siteKeyOf, sitesOf } from './server-code';
+import {
+  argumentAt,
+  callsBelowSites,
+  callsInCallbacks,
+  callsInFilesWith,
+  isAmong,
+  isRunByName,
+  ownCallTest,
+  runsOnNodes,
+  siteKeyOf,
+  sitesOf,
+} from './server-code';
 import { modulesStartedAt, startsChild } from './starts';
 import { requestPattern, targetIndexAt, targetsAt } from './targets';
 import { mayBeCalledByTemplate } from './templates';
@@ -89,7 +99,7 @@ export function* localTies(rooms: Rooms): Iterable<Tie> {
   yield* resourceTies(rooms, resources, {
     inside,
     isOwn,
-    otherwise: (site) => ({ ...tie(site, unknownCallMessage(site)), cause: causeAt(rooms, site) }),
+    otherwise: (site) => ({ ...tie(site, unknownCallMessage(site)), cause: causeAt(rooms, site), isUncertain: !isKnownLocal(code, site) }),
   });
   yield* startedHelperTies(rooms, inside, isOwn);
 }
@@ -105,6 +115,17 @@ export function causeAt(rooms: Rooms, site: CallSite): string | undefined {
   return /broadcast|^(?:Process|Kernel|:erlang)\./.test(calls) ? undefined : splitName(calls).module || calls;
 }
 
+/** For a call that is not known to work on any node, whether it is known to use something of its own node. */
+export function isKnownLocal(code: Code, site: CallSite): boolean {
+  const step = stepAt(site);
+  if (targetIndexAt(site) !== undefined) return targetsAt(code, site).length > 0;
+  return (
+    /cache/.test(libraryEntryOf(code, step)?.does ?? '') ||
+    usesRepo(step.calls) ||
+    [localCalls, laggingCalls].some((calls) => calls.test(step.calls))
+  );
+}
+
 function unknownCallMessage(site: CallSite): string {
   const { calls } = stepAt(site);
   if (/\.(?:local|direct)_broadcast|^Registry\.(?:dispatch|lookup|select|match)$/.test(calls))
@@ -117,22 +138,6 @@ function unknownCallMessage(site: CallSite): string {
     return 'Use storage that all nodes share, since the process may run on another node than the one that has this file.';
   const call = isDynamic(site) ? 'the module that is called here' : `\`${splitName(calls).module || calls}\``;
   return `Check that ${call} keeps nothing on its own node, since callers of this process run on others.`;
-}
-
-/** Returns a test for whether only `entries` lead to a call. */
-function ownCallTest(code: Code, entries: readonly CallSite[]): (site: CallSite) => boolean {
-  const [isEntry, isInside] = [isAmong(entries), isAmong(callsBelowSites(code, entries))];
-  const callers = ({ function: fn }: CallSite): readonly CallSite[] => [
-    ...callersOfFunction(code, fn),
-    ...callsInFilesWith(code, `.${fn.name}`).filter(
-      (each) => functionsRunAt(code, each).includes(fn) || (isDynamic(each) && stepAt(each).calls.endsWith(`.${fn.name}`)),
-    ),
-  ];
-  const stopAt = (site: CallSite): boolean | undefined => {
-    if (isEntry(site) || roleOf(site.function.path) !== 'production') return true;
-    return isInside(site) && !isInRequest(code, site) && !mayBeCalledByTemplate(code, site.function) ? undefined : false;
-  };
-  return (site) => everyCallPath(site, { callers, key: (each) => each.function, stopAt }).answer === 'yes';
 }
 
 /** A server with a local name is a store or a bus of one node, if other code uses it too, or if it keeps what the room asks for later. */
@@ -156,14 +161,25 @@ function helperTies(
     name.kind === 'atom' && !/\.(?:cast|update|send)$/.test(stepAt(site).calls) && sends.some(({ changesState }) => changesState);
   if (!isShared && !isStore) return [];
   const clients = inside.filter((each) => each.function.module !== module && functionsRunAt(code, each).includes(site.function));
+  const isPerProcess = callersOfFunction(code, site.function).length > 0 && uses.every((use) => isForCallerItself(code, use));
   return (site.function.module === module && clients.length > 0 ? clients : [site]).map((each) => ({
     cause: module,
+    isUncertain: isPerProcess,
     ...tie(
       each,
       `Make \`${module}\` cluster-wide or move its state, since ${isShared ? 'code on another node uses another one' : 'the process may start on another node next time'}.`,
     ),
   }));
 }
+
+/** Whether each caller of the client function passes its own pid first, so that the entries of different processes may never meet. */
+const isForCallerItself = (code: Code, { function: fn }: CallSite): boolean =>
+  !fn.behaviour &&
+  callersOfFunction(code, fn).every((caller) => {
+    const call = callAt(code, caller);
+    const pid = call && argumentAt(call, 0);
+    return !runsOnNodes(caller.function.path) || (pid !== undefined && isOwnPid(code, pid));
+  });
 
 /** Whether anything may run the call. */
 const isCalled = (code: Code, { function: fn }: CallSite): boolean =>

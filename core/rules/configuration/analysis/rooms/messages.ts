@@ -12,7 +12,9 @@ import { exprsAt, exprsIn, type FileFacts, findModule, parentOf } from '../../..
 import { calledName, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
 import { laggingCalls, localCounts, localHandles, plainResults, storedResults } from '../../../../libraries/any-node';
 import { splitName } from '../../../../libraries/functions';
+import { distinctBy } from '../../../../text/collections';
 import type { Place } from '../../../../text/positions';
+import { functionsRunAt } from './called-names';
 import { isKnownCall } from './known-calls';
 import type { Rooms } from './rooms';
 import { argumentAt, callsBelowSites, isAmong, sitesOf } from './server-code';
@@ -114,7 +116,10 @@ function* tiesOfValue(code: Code, { file, e }: At, isJudged: (call: Place) => bo
         `${verb} the source of this pattern and compile it where it is used, since a compiled one may work only on its own node.`,
       );
     else if (localHandles.test(found) || !(returnsData(code, found) || isJudged(at)))
-      yield tie(at, `${verb} plain data if \`${found}\` returns something of its own node, since ${way}.`);
+      yield {
+        ...tie(at, `${verb} plain data if \`${found}\` returns something of its own node, since ${way}.`),
+        isUncertain: !localHandles.test(found),
+      };
   }
 }
 
@@ -131,9 +136,13 @@ export const sendsMonotonicTime = (rooms: Rooms): boolean =>
 
 /** Returns the rooms' replies, and the messages that they send to other processes. */
 function valuesSentBy({ code, servers, entries }: Rooms): readonly At[] {
-  const replies = servers.flatMap(({ server }) => {
-    const file = code.factsAt(server.path);
-    const module = file && findModule(file, server.module);
+  // A callback may leave its whole result to a function of another module.
+  const helpers = callsBelowSites(code, entries)
+    .flatMap((site) => functionsRunAt(code, site))
+    .filter(({ module }) => !code.moduleNamed(module)?.behaviours.length);
+  const replies = distinctBy([...servers.map(({ server }) => server), ...helpers], ({ module }) => module).flatMap((home) => {
+    const file = code.factsAt(home.path);
+    const module = file && findModule(file, home.module);
     const tuples = file && module ? exprsIn(file, module).filter((e) => tagOf(e) === 'reply') : [];
     // A state machine's action is `{:reply, from, reply}`.
     const index = module?.behaviours.some((name) => /statem|StateMachine/.test(name)) ? 2 : 1;

@@ -2,7 +2,6 @@
 
 import { type CallSite, callSiteOf, libraryEntryOf, stepAt } from '../../../../analysis/calls/call-graph';
 import { outcomesAcrossFiles, outcomesOf } from '../../../../analysis/solver/outcomes';
-import type { Code } from '../../../../analysis/summaries/project-code';
 import { branchesOf, dependenciesOf, resultsOf } from '../../../../analysis/values/data-flow';
 import { isLogged } from '../../../../analysis/values/logging';
 import { usesOfValue } from '../../../../analysis/values/result-branches';
@@ -11,7 +10,7 @@ import { atomOrTagOf, callsBelow, type Expr, hasPart, isAtom } from '../../../..
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { hasGeneratedKeys } from './keys';
-import { lookupsOf, type Rooms } from './rooms';
+import { lookupsOf, narrowedTo, type Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, pathsTo, sitesOf } from './server-code';
 import { takenTagOf } from './taken-keys';
 import { type At, callAt, keyAt, type Tie, tie } from './tie';
@@ -20,12 +19,15 @@ import { type At, callAt, keyAt, type Tie, tie } from './tie';
  * Only a start behind a check matters. Any other start already gets `:already_started` for a running process, and its callers may rely on
  * that to say that a name is taken.
  */
-export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
-  const { code, members, starts } = rooms;
+export const openRaceTies = (rooms: Rooms): readonly Tie[] =>
+  rooms.starts.flatMap((start) => [...racesAt(narrowedTo(rooms, start), start)]);
+
+function* racesAt(rooms: Rooms, start: CallSite): Iterable<Tie> {
+  const { code, members } = rooms;
   if (members.every((member) => hasGeneratedKeys(code, member))) return;
   const tag = takenTagOf(rooms);
   const isLookup = isAmong(sitesOf(lookupsOf(rooms)));
-  for (const { site, path, end } of pathsTo(code, starts, (each) => isBehindCheck(code, each, isLookup) || undefined)) {
+  for (const { site, path, end } of pathsTo(code, [start], (each) => isBehindCheck(rooms, each, isLookup) || undefined)) {
     const [opening, ...below] = end === 'found' ? path.map((each) => callAt(code, each)) : [];
     if (!opening) continue;
     const isPassedOn = below.every((each) => each && usesOfValue(each.file, each.e).every(({ kind }) => kind === 'returned'));
@@ -47,19 +49,20 @@ export function* openRaceTies(rooms: Rooms): Iterable<Tie> {
 
 /** Whether a start succeeds if the process runs already, or will after the edit. */
 export function acceptsWinner(rooms: Rooms, start: CallSite): boolean {
-  const [call, tag] = [callAt(rooms.code, start), takenTagOf(rooms)];
+  const [call, tag] = [callAt(rooms.code, start), takenTagOf(narrowedTo(rooms, start))];
   const outcomes = call ? outcomesOf(call.file, call.e, { shape: ['error', [tag, undefined]], tag }) : [];
   return (
     (outcomes.length > 0 &&
       outcomes.every(({ kind, branch }) => kind === 'named' && branch?.body && resultsOf(branch.body).every(isSuccess))) ||
-    [...openRaceTies(rooms)].some((each) => each.cure === 'accept' && keyAt(each) === keyAt(start))
+    openRaceTies(rooms).some((each) => each.cure === 'accept' && keyAt(each) === keyAt(start))
   );
 }
 
 /** A server that starts the processes, or a table that lists them, knows only those of its own node. */
-function isBehindCheck(code: Code, site: CallSite, isOfRegistry: (site: CallSite) => boolean): boolean {
+function isBehindCheck({ code, servers }: Rooms, site: CallSite, isOfRegistry: (site: CallSite) => boolean): boolean {
   const call = callAt(code, site);
-  if (!call || /^handle_(?:call|cast)$/.test(site.function.name)) return true;
+  const isInRoom = servers.some(({ server }) => server.module === site.function.module);
+  if (!call || (/^handle_(?:call|cast)$/.test(site.function.name) && !isInRoom)) return true;
   const { file, e } = call;
   const isLookup = (each: CallSite): boolean =>
     isOfRegistry(each) || stepAt(each).calls === 'GenServer.whereis' || stepAt(each).under.includes('catch');

@@ -13,15 +13,17 @@ import { containsAtom, type Expr, hasPart } from '../../../../elixir/ir';
 import { laggingCalls, pageCalls } from '../../../../libraries/any-node';
 import { knownBehaviours } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
+import type { Place } from '../../../../text/positions';
 import { functionsRunAt } from './called-names';
 import { finalUsesOf } from './holders';
-import { anyNodeTest, causeAt } from './local-ties';
+import { anyNodeTest, causeAt, isKnownLocal } from './local-ties';
 import { acceptsWinner } from './open-race';
-import type { Rooms } from './rooms';
+import { narrowedTo, type Rooms } from './rooms';
 import { callsBefore, callsBelowSites, isAmong, isRunByName, pathsTo, sitesOf } from './server-code';
 import { stopsOf } from './stops';
 import { takenTagOf } from './taken-keys';
-import { type At, callAt, type Tie, tie } from './tie';
+import { type At, callAt, placeAt, possibleTie, type Tie, tie } from './tie';
+import { reportsLocalExit } from './watchers';
 
 export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
   const worksOnAnyNode = anyNodeTest(rooms);
@@ -29,8 +31,12 @@ export function* otherNodeTies(rooms: Rooms): Iterable<Tie> {
     ![pageCalls, laggingCalls].some((calls) => calls.test(stepAt(site).calls)) && !worksOnAnyNode(site);
   const stops = stopsOf(rooms);
   yield* startsByEachNode(rooms);
-  for (const site of runByEachNode(rooms, [...rooms.sends.flatMap(({ site, changesState }) => (changesState ? site : [])), ...stops]))
-    yield tie(site, 'Move this into the shared process or run it on one node, since each node would change or stop the same process.');
+  const changes = rooms.sends.flatMap(({ site, changesState }) => (changesState ? site : []));
+  for (const line of [...runByEachNode(rooms, changes, (path) => reportsLocalExit(rooms, path)), ...runByEachNode(rooms, stops)])
+    yield {
+      ...line,
+      message: 'Move this into the shared process or run it on one node, since each node would change or stop the same process.',
+    };
   yield* serversBetween(rooms, stops);
   yield* localReadsBeforeStops(rooms, stops, mayBeLocal);
   yield* localLocks(rooms, mayBeLocal);
@@ -51,8 +57,8 @@ function* startsByEachNode(rooms: Rooms): Iterable<Tie> {
       opening.size === 0 || !pagesReaching(sends.map(({ call }) => call)).isSubsetOf(opening)
         ? 'Start this on demand, since each node runs this start, only one gets the key, and no other takes over when that node stops.'
         : !acceptsWinner(rooms, start) &&
-          `Accept \`:${takenTagOf(rooms)}\` where this starts the process, since each node runs this start and only one gets the key.`;
-    if (advice) yield* lines.map((line) => tie(line, advice));
+          `Accept \`:${takenTagOf(narrowedTo(rooms, start))}\` where this starts the process, since each node runs this start and only one gets the key.`;
+    if (advice) yield* lines.map((line) => ({ ...line, message: advice }));
   }
 }
 
@@ -60,7 +66,11 @@ function* startsByEachNode(rooms: Rooms): Iterable<Tie> {
  * Returns the calls from which each node reaches one of `sites` by itself: all but those of a request, of a room, and of code that nothing
  * runs. A sweep over a listing of its own node is right.
  */
-function runByEachNode({ code, members, entries, registryCalls, supervisorCalls }: Rooms, sites: readonly CallSite[]): readonly CallSite[] {
+function runByEachNode(
+  { code, members, entries, registryCalls, supervisorCalls }: Rooms,
+  sites: readonly CallSite[],
+  isOfOneNode = (_path: readonly CallSite[]) => false,
+): readonly (Place & Pick<Tie, 'isUncertain'>)[] {
   const isOfRoom = isAmong(entries.filter((site) => site.function.behaviour));
   const listings = [...registryCalls, ...supervisorCalls].filter(
     ({ e }) => /^(?:Registry|\w*Supervisor)$/.test(e.module ?? '') && /^(?:select|match|which_children)$/.test(e.name),
@@ -76,13 +86,22 @@ function runByEachNode({ code, members, entries, registryCalls, supervisorCalls 
   const isOwnLine = (site: CallSite): boolean =>
     !members.some(({ server }) => server.module === site.function.module) && requestsReaching(code, [site]).length === 0;
   return pathsTo(code, sites, stopAt)
-    .filter(({ site, end }) => end === 'found' || (end === 'uncalled' && isRunByName(code, site.function)))
-    .flatMap(({ site, path }) => {
+    .filter(({ path }) => !isOfOneNode(path))
+    .flatMap(({ site, end, path }) => {
+      const isCertain = end === 'found' || (end === 'uncalled' && isRunByName(code, site.function));
+      if (!isCertain && !(end === 'uncalled' && mayBeCallback(code, site.function))) return [];
       const line = path.findLast(isOwnLine) ?? site;
       // Warnings are off in a module of seeds, so its caller is reported too.
-      return roleOf(line.function.path) === 'production' ? [line] : [line, site];
+      return (roleOf(line.function.path) === 'production' ? [line] : [line, site]).map((each) => ({
+        ...placeAt(each),
+        isUncertain: !isCertain,
+      }));
     });
 }
+
+/** `handle_event/3` is that of a page, whichever library defines it. */
+const mayBeCallback = (code: Code, { module, name, arity }: Summary): boolean =>
+  name.startsWith('handle_') && !(name === 'handle_event' && arity === 3) && code.moduleNamed(module)?.hasUnknownCallbacks === true;
 
 /** A server with a local name may be a cache or a lock that kept its own node's copy in order. One that only sets up new rooms is not. */
 function serversBetween({ code, senders, starters, entries, others }: Rooms, stops: readonly CallSite[]): readonly Tie[] {
@@ -92,7 +111,7 @@ function serversBetween({ code, senders, starters, entries, others }: Rooms, sto
   return [...senders.filter((site) => !starting.has(clauseKeyOf(site))), ...pathsTo(code, stops).map(({ site }) => site)]
     .filter((site) => isLocalServer(site.function) && !isOfRoom(site))
     .map((site) => ({
-      ...tie(site, 'Check that this server need not be the only way to the shared process, since each node has its own.'),
+      ...possibleTie(site, 'Check that this server need not be the only way to the shared process, since each node has its own.'),
       cause: site.function.module,
     }));
 }
@@ -111,10 +130,11 @@ function localReadsBeforeStops({ code }: Rooms, stops: readonly CallSite[], mayB
     // The clauses of the callee may branch on an argument.
     const branching = functionsRunAt(code, site).some(({ heads }) => heads.length > 1) ? (call?.e.args ?? []) : [];
     const deciding = call ? callsBehind(call, [...conditionsAround(call), ...branching]) : [];
-    const read = deciding.find((each) => callsBelowSites(code, [each]).some(isLocalRead));
-    return read
-      ? tie(read, 'Let the shared process decide when it stops, since this may see only one node and the stop affects the users of all.')
-      : [];
+    const readsAt = (each: CallSite) => callsBelowSites(code, [each]).filter(isLocalRead);
+    const known = deciding.find((each) => readsAt(each).some((read) => isKnownLocal(code, read)));
+    const read = known ?? deciding.find((each) => readsAt(each).length > 0);
+    const message = 'Let the shared process decide when it stops, since this may see only one node and the stop affects the users of all.';
+    return read ? { ...tie(read, message), isUncertain: !known } : [];
   });
 }
 
@@ -128,7 +148,10 @@ function localLocks({ code, senders }: Rooms, mayBeLocal: (site: CallSite) => bo
       ),
     )
     .filter(mayBeLocal)
-    .map((site) => tie(site, 'Use a lock or cache that all nodes share, since this one does not hold back requests from other nodes.'));
+    .map((site) => ({
+      ...tie(site, 'Use a lock or cache that all nodes share, since this one does not hold back requests from other nodes.'),
+      isUncertain: !isKnownLocal(code, site),
+    }));
 }
 
 function* repliesKeptLocally(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Iterable<Tie> {
@@ -143,6 +166,7 @@ function* repliesKeptLocally(rooms: Rooms, mayBeLocal: (site: CallSite) => boole
       yield {
         ...tie(site, 'Check that this does not keep the reply on one node, where it would miss what other nodes change.'),
         cause: causeAt(rooms, site),
+        isUncertain: !isKnownLocal(code, site),
       };
   }
 }
@@ -166,6 +190,7 @@ function* localSetUp(rooms: Rooms, mayBeLocal: (site: CallSite) => boolean): Ite
         yield {
           ...tie(each, 'Check that no other node needs what this sets up or reads, since only one node starts the process.'),
           cause: causeAt(rooms, local),
+          isUncertain: !isKnownLocal(code, local),
         };
     }
   }

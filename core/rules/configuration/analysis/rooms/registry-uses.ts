@@ -1,6 +1,6 @@
 /** Finds the names and calls that reach the registry or the rooms' supervisors of one node only. */
 
-import { callSiteOf, stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, callSitesInFunction, stepAt } from '../../../../analysis/calls/call-graph';
 import { hasClusterRegistryName } from '../../../../analysis/nodes/cluster-registry';
 import { localStateOf } from '../../../../analysis/servers/local-state';
 import { keyOriginsOf, type NamedServer, registryStartOf } from '../../../../analysis/servers/process-names';
@@ -16,9 +16,21 @@ import { isLocalOnPurpose } from '../../../../lint/local-on-purpose';
 import { functionsRunAt } from './called-names';
 import { finalUsesOf } from './holders';
 import type { Rooms } from './rooms';
-import { argumentAt, callsInFilesWith, isRunByName, pathsTo, productionFilesWith, sitesOf } from './server-code';
+import {
+  argumentAt,
+  callsBelowSites,
+  callsInFilesWith,
+  isAmong,
+  isRunByName,
+  ownCallTest,
+  pathsTo,
+  productionFilesWith,
+  sitesOf,
+} from './server-code';
+import { startsOneOf } from './starts';
+import { stopsOf } from './stops';
 import { atomsAt } from './targets';
-import { type At, keyAt, type Tie, tie } from './tie';
+import { type At, keyAt, possibleTie, type Tie, tie } from './tie';
 
 export const wordOf = (constant: string): string => lastPart(constant).replace(/^:/, '');
 
@@ -70,7 +82,11 @@ function* localNames(rooms: Rooms): Iterable<Tie> {
       isOwn || atomsAt(code, registry).length > 0 || mayBeRegistry(undefined, '') || members.some(({ server }) => server.path === path);
     if (isCertain)
       yield tie(module, 'Name it through the cluster registry, since `Registry` finds only the processes of this node.', 'rename');
-    else yield tie(module, 'If this builds or matches the name of the shared process, write the cluster registry in place of `Registry`.');
+    else
+      yield possibleTie(
+        module,
+        'If this builds or matches the name of the shared process, write the cluster registry in place of `Registry`.',
+      );
   }
 }
 
@@ -86,7 +102,8 @@ function otherUsesOfName({ code, members, others }: Rooms, name: At): readonly N
   const childModuleOf = (file: FileFacts, e: Expr) => /^[A-Z].*/.exec(constantOf(file, tupleItems(e)[0]) ?? '')?.[0];
   return [...finalUsesOf(code, [{ ...name, path: [] }], (file, by) => childModuleOf(file, by) !== undefined)].flatMap(
     ({ file, by, path }) => {
-      if (!by) return [];
+      // The id of a child specification names nothing.
+      if (!by || path.includes('.id')) return [];
       const use = { file, e: by, isOption: path.includes('.name') };
       if (by.kind !== 'call') return by.kind !== 'tuple' || servers.some(({ module }) => module === childModuleOf(file, by)) ? [] : use;
       if (by.name.startsWith('start'))
@@ -96,21 +113,21 @@ function otherUsesOfName({ code, members, others }: Rooms, name: At): readonly N
   );
 }
 
+const sharingAdvice = 'give it a name in `Registry` if each node needs its own';
+
 /** Whatever gets its name from the same code as a room becomes cluster-wide too. */
 function* sharedNames(rooms: Rooms): Iterable<Tie> {
   const { code, members } = rooms;
-  const advice = 'give it a name in `Registry` if each node needs its own';
   for (const member of members) {
     const { server, name } = member;
     const sharesWith = (other: NamedServer): boolean => other.server.module !== server.module && keyAt(other.name.at) === keyAt(name.at);
     const hasOwnKey = () => keyOriginsOf(code, server, name).some(({ found }) => found === 'own');
-    if (!isReported(rooms, member) && (members.some(sharesWith) || !name.isShared) && !hasOwnKey())
-      yield tie(server, `This process shares the function for its name, so it also runs once in the cluster: ${advice}.`);
+    if (!isReported(rooms, member) && (members.some(sharesWith) || !name.isShared) && !hasOwnKey()) yield* ofSharer(rooms, member);
     const file = server.registry ? undefined : code.factsAt(name.at.path);
     const [e] = file ? exprsAt(file, name.at.range) : [];
     if (!file || !e) continue;
     for (const use of otherUsesOfName(rooms, { file, e }).filter((each) => isStart(each) || each.e.kind === 'tuple'))
-      yield tie(use, `A process that gets this name runs once in the cluster: ${advice}.`);
+      yield tie(use, `A process that gets this name runs once in the cluster: ${sharingAdvice}.`);
     const [, key, value] = tupleItems(tupleItems(e)[2]);
     if (value && constantOf(file, key) !== undefined)
       yield tie(
@@ -118,6 +135,27 @@ function* sharedNames(rooms: Rooms): Iterable<Tie> {
         'Move the variable part from the value into the key, since this constant key allows one process in the whole cluster.',
       );
   }
+}
+
+/** A helper that only the rooms start belongs to them, so it should be shared too. */
+function* ofSharer({ code, entries, starts }: Rooms, { server }: NamedServer): Iterable<Tie> {
+  const state = localStateOf(code, server);
+  const own = starts.filter((site) => startsOneOf(code, site, [server.module]));
+  const isOfRooms = ownCallTest(
+    code,
+    entries.filter((site) => site.function.module !== server.module),
+  );
+  if (state || own.length === 0 || !own.every(isOfRooms)) {
+    const message = `This process shares the function for its name, so it also runs once in the cluster: ${sharingAdvice}.`;
+    return yield { ...tie(server, message), isUncertain: !state };
+  }
+  // The older copy of a room may have started its helper after the younger one did.
+  const isLate = (site: CallSite): boolean => pathsTo(code, [site]).some((above) => /^handle_(?!continue)/.test(above.site.function.name));
+  for (const site of own.filter((each) => stepAt(each).calls.endsWith('.start_link') && isLate(each)))
+    yield possibleTie(
+      site,
+      'Monitor this helper in place of a link, since after a partition it may be stopped as the younger copy and end the older room.',
+    );
 }
 
 function* ofRegistryCall(rooms: Rooms, call: At<Call | Capture>): Iterable<Tie> {
@@ -147,7 +185,10 @@ function* ofRegistryCall(rooms: Rooms, call: At<Call | Capture>): Iterable<Tie> 
     case 'values': {
       const pid = e.kind === 'call' ? definitionOf(file, e.args.at(-1) as Expr) : undefined;
       if (calledName(pid) !== 'Kernel.self' && !isRemote(rooms, call))
-        yield tie(call, `Run \`Registry.${e.name}\` on the node of the pid, since it finds nothing for a process of another node.`);
+        yield {
+          ...tie(call, `Run \`Registry.${e.name}\` on the node of the pid, since it finds nothing for a process of another node.`),
+          needsLocalPid: true,
+        };
       return;
     }
     case 'meta':
@@ -175,13 +216,14 @@ function* ofSupervisorCall(rooms: Rooms, call: At<Call | Capture>): Iterable<Tie
   // `{name, node}` chooses the node.
   if (tupleItems(written, 2).length > 0 || isRemote(rooms, call)) return;
   if (call.e.name !== 'terminate_child') return yield* listing(rooms, call, isNamed);
-  if (call.e.module === 'DynamicSupervisor' && (isNamed || tagOf(written) === 'via'))
-    yield tie(call, 'Call the cluster registry, since this supervisor stops only the children of its own node.', 'rename');
-  else
-    yield tie(
-      call,
-      "Call the cluster registry's `terminate_child/2` with the supervisor's name, since this stops only a child of this node.",
-    );
+  const found =
+    call.e.module === 'DynamicSupervisor' && (isNamed || tagOf(written) === 'via')
+      ? tie(call, 'Call the cluster registry, since this supervisor stops only the children of its own node.', 'rename')
+      : tie(
+          call,
+          "Call the cluster registry's `terminate_child/2` with the supervisor's name, since this stops only a child of this node.",
+        );
+  yield { ...found, needsLocalPid: true };
 }
 
 /** A listing that only the node's own shutdown reads is right as it is. */
@@ -192,9 +234,16 @@ function* listing(rooms: Rooms, call: At<Call | Capture>, hasNamesake: boolean):
   const isShutdown = roots.length > 0 && roots.every(({ site }) => /^Application\.(?:prep_)?stop\//.test(site.function.callback ?? ''));
   if (isShutdown || isRemote(rooms, call)) return;
   const message = `This listing covers only this node: ${hasNamesake ? "call the cluster registry's function of that name" : 'ask each node'} if it should cover all.`;
-  const ofNode = roots.find(({ site, end }) => end !== 'found' && (site.function.behaviour || isRunByName(code, site.function)));
-  const doubt = ofNode && tie(ofNode.site, 'Each node runs this, so check that it should get the processes of all nodes.');
-  yield { ...tie(call, message, hasNamesake ? 'widen' : undefined), doubt };
+  const isStop = isAmong(stopsOf(rooms));
+  const doubts = roots.flatMap(({ site, end }) => {
+    if (end === 'found') return [];
+    if (site.function.behaviour || isRunByName(code, site.function))
+      return tie(site, 'Each node runs this, so check that it should get the processes of all nodes.');
+    // An operator may call it on one node, before a deploy.
+    const stops = callsBelowSites(code, callSitesInFunction(site.function)).some(isStop);
+    return stops ? tie(site, 'Check that this should stop the processes of all nodes, and is no drain of one.') : [];
+  });
+  yield { ...tie(call, message, hasNamesake ? 'widen' : undefined), doubts };
 }
 
 /** Finds what else learns of the registry's processes: its listeners, a library that gets its name, and a listing of `:global`. */
@@ -211,6 +260,6 @@ function* otherReaders({ code, registry }: Rooms): Iterable<Tie> {
       const site =
         call?.kind === 'call' && !/(?:Registry|Supervisor|Application|Process)$/.test(call.module ?? '') && callSiteOf(file, call);
       if (site && !code.defines(registry) && functionsRunAt(code, site).length === 0)
-        yield tie(site, "Check what this does with the registry, which lists only its own node's processes.");
+        yield possibleTie(site, "Check what this does with the registry, which lists only its own node's processes.");
     }
 }

@@ -3,13 +3,14 @@
 import { type CallSite, callSitesInFunction, stepAt } from '../../../../analysis/calls/call-graph';
 import { startsOf } from '../../../../analysis/servers/server-calls';
 import type { Code } from '../../../../analysis/summaries/project-code';
+import { constantOf } from '../../../../analysis/values/evaluation/evaluate';
 import { splitName } from '../../../../libraries/functions';
-import { ownInputOf, runtimeSettingsOf } from './boot-values';
+import { ownInputAdvice, runtimeSettingsOf, variableAdvice } from './boot-values';
 import { sendsMonotonicTime } from './messages';
-import { isNear, type Rooms } from './rooms';
+import { isNear, mayHoldValues, type Rooms } from './rooms';
 import { argumentAt, callsInFilesWith, pathsTo } from './server-code';
 import { atomsAt, targetIndexAt, targetsAt } from './targets';
-import { callAt, type Tie, tie } from './tie';
+import { callAt, placeAt, possibleTie, type Tie, tie } from './tie';
 
 /** The room may make the calls `own`, if no other code makes the calls `other`. */
 interface LocalResource {
@@ -21,6 +22,8 @@ interface LocalResource {
   readonly isClock?: true;
   /** Set if the other calls fill what the room reads. Each node may do that at its boot, with the same values. */
   readonly isFilled?: true;
+  /** Set if the two calls usually have nothing to do with each other. */
+  readonly isUncertain?: true;
   /** What to do at the other call. */
   readonly advice: string;
 }
@@ -63,6 +66,7 @@ const resources: readonly LocalResource[] = [
   {
     own: /^:telemetry\.(?:execute|span)/,
     other: /:telemetry\.attach/,
+    isUncertain: true,
     advice: "Check that this handler needs no events of the shared process, which reach only the handlers of that process's node.",
   },
 ];
@@ -106,24 +110,26 @@ export function* resourceTies(rooms: Rooms, sites: readonly CallSite[], { inside
       const others = namesAt(use, resource.name);
       if (names.length > 0 && others.length > 0) return others.some((name) => names.includes(name));
       // Most tables belong to other code.
-      return (!resource.isClock && !calls.startsWith(':ets.')) || isNear(rooms, use);
+      return resource.isClock ? mayHoldValues(rooms, use) : !calls.startsWith(':ets.') || isNear(rooms, use);
     };
     const stored = calls.startsWith('Application.') ? [...runtimeSettingsOf(code, names)] : [];
     for (const use of callsInFilesWith(code, resource.other)) {
       if (!resource.other.test(stepAt(use).calls) || !mayBeSame(use) || isOwn(use)) continue;
       const fill = resource.isFilled && isAtBoot(code, use) ? callAt(code, use) : undefined;
       if (fill) stored.push(...fill.e.args.slice(fill.e.module === ':ets' ? 1 : 0).map((e) => ({ file: fill.file, e })));
-      else yield tie(use, resource.advice);
+      else yield { ...tie(use, resource.advice), isUncertain: resource.isUncertain || (resource.isClock === true && !isNear(rooms, use)) };
     }
-    const input = ownInputOf(code, stored);
-    if (input)
-      yield {
-        ...tie(site, `Give all nodes the same value for this, since each computes its own from \`${input}\` at boot.`),
-        cause: `${input} ${names}`,
-      };
+    const variables = /^System\.\w+_env/.test(calls) ? [constantAt(code, site)] : [];
+    const advice = ownInputAdvice(code, stored) ?? variableAdvice(variables);
+    if (advice) yield { ...placeAt(site), ...advice, cause: `${advice.message} ${names}` };
   }
   yield* callerNames(code, inside);
   yield* foreignTimers(rooms, inside, isOwn);
+}
+
+function constantAt(code: Code, site: CallSite): string | undefined {
+  const call = callAt(code, site);
+  return call && constantOf(call.file, call.e.args[0]);
 }
 
 export function storeAt(code: Code, site: CallSite): string {
@@ -146,7 +152,7 @@ function callerNames(code: Code, inside: readonly CallSite[]): readonly Tie[] {
   const registering = /(?:Process|:erlang)\.register\b/;
   return callsInFilesWith(code, registering)
     .filter((site) => registering.test(stepAt(site).calls))
-    .map((site) => tie(site, 'Give the shared process a pid in place of this name, which only this node knows.'));
+    .map((site) => possibleTie(site, 'Give the shared process a pid in place of this name, which only this node knows.'));
 }
 
 /** A module that starts timers of its own may cancel them. */
@@ -159,6 +165,9 @@ function foreignTimers(rooms: Rooms, inside: readonly CallSite[], isOwn: (site: 
     code.functionsOf(site.function.module).some((fn) => callSitesInFunction(fn).some((each) => startsTimer(each) && !isOwn(each)));
   const uses = inside.some(startsTimer) ? callsInFilesWith(code, using).filter((site) => using.test(stepAt(site).calls)) : [];
   return uses
-    .filter((site) => !isOwn(site) && !cancelsItsOwn(site) && isNear(rooms, site))
-    .map((site) => tie(site, 'Let the shared process read or cancel its own timer, since a timer works only on its node.'));
+    .filter((site) => !isOwn(site) && !cancelsItsOwn(site) && mayHoldValues(rooms, site))
+    .map((site) => ({
+      ...tie(site, 'Let the shared process read or cancel its own timer, since a timer works only on its node.'),
+      isUncertain: !isNear(rooms, site),
+    }));
 }

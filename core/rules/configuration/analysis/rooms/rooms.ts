@@ -21,6 +21,7 @@ import {
 } from './server-code';
 import { modulesStartedAt, startsChild, startsOneOf } from './starts';
 import { atomsAt } from './targets';
+import { mayBeCalledByTemplate } from './templates';
 import { type At, callAt, keyAt } from './tie';
 
 export interface Rooms {
@@ -164,8 +165,21 @@ const isOnlyRegistry = (code: Code, registry: string): boolean =>
     .filter(({ calls }) => /^Registry\.(?:start_link|child_spec)$/.test(calls))
     .every(({ args }) => args[0]?.options?.name === registry);
 
+/** Keeps only the members that the call starts, if the code shows them. */
+export function narrowedTo(rooms: Rooms, start: CallSite): Rooms {
+  const members = rooms.members.filter(({ server }) => startsOneOf(rooms.code, start, [server.module]));
+  return members.length > 0 ? { ...rooms, members } : rooms;
+}
+
 /** Returns the calls of the registry that find a process by its key. */
 export const lookupsOf = ({ registryCalls }: Rooms): readonly At<Call | Capture>[] => registryCalls.filter(({ e }) => e.name === 'lookup');
+
+/** Whether the call may get a value of the rooms. Any page may: from a broadcast, or as a component from its parent. */
+export const mayHoldValues = (rooms: Rooms, site: CallSite): boolean =>
+  isNear(rooms, site) ||
+  pathsTo(rooms.code, [site]).some(
+    ({ site: { function: fn } }) => /Live(?:View|Component)$|Channel$/.test(fn.behaviour ?? '') || mayBeCalledByTemplate(rooms.code, fn),
+  );
 
 /** Whether the call is in a file that deals with the rooms, or is reached from one. */
 export const isNear = ({ code, near }: Rooms, site: CallSite): boolean =>

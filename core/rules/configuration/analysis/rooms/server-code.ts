@@ -1,9 +1,17 @@
 /** Walks the project's calls, down from a process and up to its callers. */
 
-import { type CallSite, callSiteOf, callSitesInFunction, placeOf, stepAt, summaryKeyOf } from '../../../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  callersOfFunction,
+  callSiteOf,
+  callSitesInFunction,
+  placeOf,
+  stepAt,
+  summaryKeyOf,
+} from '../../../../analysis/calls/call-graph';
 import { hasClusterRegistryName, isClusterRegistry } from '../../../../analysis/nodes/cluster-registry';
-import { requestSearchLimits } from '../../../../analysis/servers/server-calls';
-import { type CallPath, callPathsTo, projectCallers } from '../../../../analysis/solver/call-paths';
+import { isInRequest, requestSearchLimits } from '../../../../analysis/servers/server-calls';
+import { type CallPath, callPathsTo, everyCallPath, projectCallers } from '../../../../analysis/solver/call-paths';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import { lastPart } from '../../../../analysis/sources/project-sources';
 import type { Code } from '../../../../analysis/summaries/project-code';
@@ -13,7 +21,8 @@ import { callsTo, type FileFacts, moduleOf } from '../../../../elixir/facts';
 import { type Call, type Capture, children } from '../../../../elixir/ir';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
-import { functionsRunAt } from './called-names';
+import { functionsRunAt, isDynamic } from './called-names';
+import { mayBeCalledByTemplate } from './templates';
 import { type At, callAt } from './tie';
 
 /** A compiled module of seeds counts, since a node may call it. */
@@ -85,7 +94,11 @@ export const callsInCallbacks = (code: Code, module: string): readonly CallSite[
   code
     .functionsOf(module)
     .flatMap(callSitesInFunction)
-    .filter((site) => site.function.behaviour !== undefined || stepAt(site).under.some((runner) => runner.startsWith('Agent.')));
+    .filter((site) => isCallback(site.function) || stepAt(site).under.some((runner) => runner.startsWith('Agent.')));
+
+/** A `defdelegate` has no behaviour. */
+const isCallback = ({ behaviour, name }: Summary): boolean =>
+  behaviour !== undefined || /^(?:init|handle_(?:call|cast|info|continue)|terminate)$/.test(name);
 
 /** Returns the calls in the functions that a call gets as arguments, also inside a message. A server may run them. */
 export function callsInFunctionsGivenAt(code: Code, site: CallSite): readonly CallSite[] {
@@ -105,4 +118,20 @@ export function isRunByName(code: Code, { module, name }: Summary): boolean {
     code.filesWith([name, new RegExp(String.raw`\b(?:${lastPart(module)}|__MODULE__)(?:,\s*:${escaped}\s*[,}]|\.${escaped}/\d)`)]).length >
     0
   );
+}
+
+/** Returns a test for whether only `entries` lead to a call. */
+export function ownCallTest(code: Code, entries: readonly CallSite[]): (site: CallSite) => boolean {
+  const [isEntry, isInside] = [isAmong(entries), isAmong(callsBelowSites(code, entries))];
+  const callers = ({ function: fn }: CallSite): readonly CallSite[] => [
+    ...callersOfFunction(code, fn),
+    ...callsInFilesWith(code, `.${fn.name}`).filter(
+      (each) => functionsRunAt(code, each).includes(fn) || (isDynamic(each) && stepAt(each).calls.endsWith(`.${fn.name}`)),
+    ),
+  ];
+  const stopAt = (site: CallSite): boolean | undefined => {
+    if (isEntry(site) || roleOf(site.function.path) !== 'production') return true;
+    return isInside(site) && !isInRequest(code, site) && !mayBeCalledByTemplate(code, site.function) ? undefined : false;
+  };
+  return (site) => everyCallPath(site, { callers, key: (each) => each.function, stopAt }).answer === 'yes';
 }

@@ -13,6 +13,7 @@ import { callAt } from './tie';
 
 const childModules = defineFlow<string>('modules of children', {
   from(file, e, path) {
+    if (e.kind === 'capture' && e.name === 'child_spec') return e.module;
     if (path.length > 0) return undefined;
     if (e.kind === 'alias') return constantOf(file, e);
     return e.kind === 'call' && e.name === 'child_spec' && e.args.length === 1 && e.module;
@@ -27,6 +28,12 @@ const childModules = defineFlow<string>('modules of children', {
       : undefined;
   },
 });
+
+/** Returns the modules in the list that a call of `Supervisor.start_link` or `init` gets, as far as the code shows them. */
+export function modulesListedAt(code: Code, site: CallSite): readonly string[] {
+  const { file, e } = (/^Supervisor\.(?:start_link|init)$/.test(stepAt(site).calls) && callAt(code, site)) || {};
+  return file && e?.args[0] ? childModules.into(file, e.args[0], code, ['item']).sources.map(({ found }) => found) : [];
+}
 
 export const startsChild = (site: CallSite): boolean => /^(?:Dynamic)?Supervisor\.start_child$/.test(namesakeOf(stepAt(site).calls));
 

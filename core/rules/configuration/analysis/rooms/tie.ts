@@ -20,7 +20,11 @@ export interface Tie extends Place {
   /** The other lines with that cause. */
   readonly alike?: readonly Tie[];
   /** What would make the cure wrong. */
-  readonly doubt?: Tie | undefined;
+  readonly doubts?: readonly Tie[];
+  /** Set if the line works only for a pid of its own node. */
+  readonly needsLocalPid?: boolean;
+  /** Set if the code shows only that the line may rely on one node, not that it does. */
+  readonly isUncertain?: boolean;
 }
 
 /** An expression with its file. */
@@ -48,6 +52,8 @@ export function keyAt(where: Located): string {
 }
 
 export const tie = (where: Located, message: string, cure?: Tie['cure']): Tie => ({ ...placeAt(where), message, cure });
+
+export const possibleTie = (where: Located, message: string): Tie => ({ ...tie(where, message), isUncertain: true });
 
 export function callAt(code: Code, where: CallSite | Place): At<Call> | undefined {
   const { path, range } = placeAt(where);

@@ -15,7 +15,7 @@ import { takenKeyTies } from './taken-keys';
 import { keyAt, type Tie } from './tie';
 import { linkTies, watcherTies } from './watchers';
 
-/** If several kinds find one place, the first explains it. */
+/** If several kinds find one place, the first that is certain explains it. */
 const kinds = [
   registryTies,
   openRaceTies,
@@ -34,6 +34,8 @@ export const isCuredByEdit = ({ cure }: Tie): boolean => cure === 'rename' || cu
 
 export function tiesOf(all: readonly Rooms[]): readonly Tie[] {
   const found = kinds.flatMap((tiesOfKind) => all.flatMap((rooms) => withSeparateBudget(() => [...tiesOfKind(rooms)])));
-  const places = [...groupBy(found, (each) => `${keyAt(each)} ${isCuredByEdit(each) && each.cure}`).values()].map(([first]) => first);
+  const places = [...groupBy(found, (each) => `${keyAt(each)} ${isCuredByEdit(each) && each.cure}`).values()].map(
+    (same) => same.find(({ isUncertain }) => !isUncertain) ?? same[0],
+  );
   return [...Map.groupBy(places, (each) => each.cause ?? each).values()].map(([first, ...alike]) => ({ ...(first as Tie), alike }));
 }

@@ -4,15 +4,19 @@ import { type CallSite, callSitesInFunction, libraryEntryOf, stepAt } from '../.
 import { namesakeOf } from '../../../../analysis/nodes/cluster-registry';
 import { isInOwnProcess } from '../../../../analysis/processes/entry-points';
 import { defineFlow } from '../../../../analysis/solver/flow';
-import { functionClauseOf, moduleOf } from '../../../../elixir/facts';
-import { calledName, containsKind } from '../../../../elixir/ir';
+import { bindingOf } from '../../../../analysis/values/bindings';
+import { conditionsAt, testedValuesIn } from '../../../../analysis/values/control-dependence';
+import { dependenciesInFileOf } from '../../../../analysis/values/data-flow';
+import { ancestorPairsOf, functionClauseOf, moduleOf } from '../../../../elixir/facts';
+import { calledName, containsKind, type Expr, tagOf } from '../../../../elixir/ir';
 import { pageCalls } from '../../../../libraries/any-node';
+import { contains, type Place } from '../../../../text/positions';
 import { functionsRunAt } from './called-names';
 import { hasLocalPid } from './pids';
 import { isNear, type Rooms } from './rooms';
-import { argumentAt, callsBelowSites, callsInCallbacks, isAmong, sitesOf, usesOf } from './server-code';
+import { argumentAt, callsBelowSites, isAmong, sitesOf, usesOf } from './server-code';
 import { trapsExits } from './stops';
-import { type At, type Tie, tie } from './tie';
+import { type At, callAt, placeAt, type Tie, tie } from './tie';
 
 /** Finds the lookups and starts that give a pid, and the servers that give their own. */
 const pidSources = defineFlow<{ readonly module: string | undefined; readonly isSelf: boolean }>('sources of watched pids', {
@@ -61,20 +65,91 @@ export function* watcherTies(rooms: Rooms): Iterable<Tie> {
   }
 }
 
-/** A link to a process of another node also breaks when that node stops, or is cut off. Either side may make it. */
+/**
+ * Whether the path starts at the exit of a process that only this node watches, such as a page. Nothing else that the watcher knows may
+ * decide on the way: it may count a user's pages, and misses those of other nodes.
+ */
+export function reportsLocalExit(rooms: Rooms, path: readonly CallSite[]): boolean {
+  const [root] = path as readonly [CallSite];
+  const { module, heads } = root.function;
+  if (heads[stepAt(root).clause]?.[0] !== ':DOWN') return false;
+  const watches = usesOf(rooms.code, /Process\.monitor\b/, (name) => name === 'Process.monitor').filter(
+    ({ file, e }) => moduleOf(file, e)?.name === module,
+  );
+  const isAboutExit = (site: CallSite): boolean => {
+    const call = callAt(rooms.code, site);
+    return call !== undefined && (site === root || site.function.heads.length === 1) && dependsOnOwnEntry(call);
+  };
+  return (
+    watches.length > 0 &&
+    watches.every((watch) => hasLocalPid(rooms, watch)) &&
+    path.every((site) => site.function.module !== module || isAboutExit(site))
+  );
+}
+
+/** Whether the way to the call depends only on the message, and on the entry that the state has under its pid or reference. */
+function dependsOnOwnEntry({ file, e }: At): boolean {
+  const isOfMessage = (value: Expr | undefined): boolean => {
+    const source = bindingOf(file, value)?.source;
+    return source?.from === 'parameter' && source.index === 0 && source.clause.def.name === 'handle_info';
+  };
+  const isOwnEntry = (input: Expr): boolean =>
+    input.kind === 'call'
+      ? /^Map\.(?:get|fetch|pop)!?$/.test(calledName(input)) && isOfMessage(input.args[1])
+      : input.kind === 'access' && isOfMessage(input.key);
+  const isPlain = (input: Expr): boolean => {
+    const source = bindingOf(file, input)?.source;
+    // The second part of the result is the rest of the state.
+    if (source?.from === 'value' && /^Map\.pop/.test(calledName(source.expr)))
+      return source.path[0]?.step === 'tuple' && source.path[0].index === 0;
+    return input.kind === 'call' ? calledName(input) === 'Kernel.elem' : source?.from !== 'parameter' || isOfMessage(input);
+  };
+  const exits = functionClauseOf(file, e)?.def.clauses.filter(({ clause }) => tagOf(clause.patterns[0]) === 'DOWN') ?? [];
+  return (
+    exits.every(({ clause: { guard, patterns } }) => !guard && patterns.slice(1).flatMap(testedValuesIn).length === 0) &&
+    [...ancestorPairsOf(file, e)]
+      .flatMap(([above, below]) => conditionsAt(above, below))
+      .flatMap((condition) => dependenciesInFileOf(file, condition, isOwnEntry))
+      .every((input) => isOwnEntry(input) || isPlain(input))
+  );
+}
+
+/**
+ * A link to a process of another node also breaks when that node stops, or is cut off. Either side may make it. A room's helper then ends
+ * too, and the room with it or without it.
+ */
 export function* linkTies(rooms: Rooms): Iterable<Tie> {
   const { code, entries, servers } = rooms;
   const linking = /(?:Process|:erlang)\.link\b/;
-  const harm = 'would end the shared process for the users of all nodes';
-  for (const calls of Map.groupBy(entries, (site) => site.function.module).values()) {
-    const ofProcess = callsBelowSites(code, calls);
-    for (const site of trapsExits(ofProcess) ? [] : ofProcess)
+  const harm = 'would end the shared process or its helper for the users of all nodes';
+  const isSpawned = (site: CallSite): boolean => stepAt(site).under.some((runner) => startsProcess.test(runner));
+  const processes = [...Map.groupBy(entries, (site) => site.function.module)].map(([module, calls]) => {
+    const all = callsBelowSites(code, calls);
+    return { module, all, traps: trapsExits(all.filter((site) => !isSpawned(site))) };
+  });
+  for (const { all, traps } of processes)
+    for (const site of traps ? callsBelowSites(code, all.filter(isSpawned)) : all)
       if (linking.test(stepAt(site).calls)) yield tie(site, `Monitor this process or trap exits, since a stop of its node ${harm}.`);
-  }
-  if (servers.every(({ server }) => trapsExits(callsBelowSites(code, callsInCallbacks(code, server.module))))) return;
-  for (const link of usesOf(code, /\blink\b/, (name) => linking.test(name))) {
-    const [site] = sitesOf([link]);
-    if (site && !hasLocalPid(rooms, link) && (isRoom(rooms, argumentAt(link, 0)) ?? isNear(rooms, site)))
+
+  const isRoomModule = (module: string | undefined): boolean => servers.some(({ server }) => server.module === module);
+  const roomsTrap = servers.every(({ server }) => processes.some(({ module, traps }) => traps && module === server.module));
+  const starts = processes.flatMap(({ all }) => all.filter((site) => startsProcess.test(namesakeOf(stepAt(site).calls))));
+  const isHelper = (pid: At | undefined): boolean | undefined => {
+    const { sources = [], ends } = pid ? pidSources.into(pid.file, pid.e, code) : {};
+    const helperModules = processes.filter(({ module, traps }) => !traps && !isRoomModule(module)).map(({ module }) => module);
+    const isOwnStart = (at: Place) => starts.some((site) => site.function.path === at.path && contains(at.range, placeAt(site).range));
+    if (sources.some(({ found, at }) => helperModules.includes(found.module ?? '') || isOwnStart(at))) return true;
+    return starts.length > 0 && (sources.length === 0 || ends?.size) ? undefined : false;
+  };
+  for (const link of roomsTrap && starts.length === 0 ? [] : usesOf(code, /\blink\b/, (name) => linking.test(name))) {
+    const [[site], pid] = [sitesOf([link]), argumentAt(link, 0)];
+    if (!site || hasLocalPid(rooms, link)) continue;
+    // A process that traps exits may link to whom it likes.
+    const isOwn = processes.some(({ all }) => isAmong(all)(site));
+    const verdicts = [!roomsTrap && isRoom(rooms, pid), !isOwn && isHelper(pid)];
+    if (verdicts.some((verdict) => verdict ?? isNear(rooms, site)))
       yield tie(link, `Monitor the process in place of this link, since a stop of this node ${harm}.`);
   }
 }
+
+const startsProcess = /\.(?:start(?:_link|_child)?|spawn\w*|async\w*)$/;

@@ -6,6 +6,7 @@ import { withoutOwnPath } from '../../../../lint/edits/lists';
 import type { Suggestion } from '../../../../lint/rule';
 import type { ProjectFacts } from '../../../../project/project';
 import type { Label } from '../../../../text/labels';
+import { tiesBehind } from '../../analysis/rooms/pids';
 import type { Tie } from '../../analysis/rooms/tie';
 import { cureOf } from './cures';
 import { clusterRegistryFor } from './module';
@@ -21,10 +22,15 @@ const labels: Readonly<Record<NonNullable<Tie['cure']>, Label>> = {
   },
 };
 
-export function cureTie(project: ProjectFacts, tie: Tie): readonly Suggestion[] {
+/** `ties` has all those of the project. */
+export function cureTie(project: ProjectFacts, tie: Tie, ties: readonly Tie[]): readonly Suggestion[] {
   const module = clusterRegistryFor(project, [tie.path]);
   const cure = module.added.length === 0 ? cureOf(project.code, tie, module.name) : undefined;
   if (!cure || !tie.cure) return [];
-  const doubts = tie.doubt ? [{ path: tie.doubt.path, range: tie.doubt.range, message: tie.doubt.message }] : [];
+  const doubts = [...(tie.doubts ?? []), ...tiesBehind(project.code, tie, ties)].map(({ path, range, message }) => ({
+    path,
+    range,
+    message,
+  }));
   return withConflicts(doubts, suggestFix(labels[tie.cure], ...withoutOwnPath(tie.path, editsOf([cure]))));
 }

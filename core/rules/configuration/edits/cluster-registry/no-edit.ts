@@ -1,6 +1,6 @@
 /** The cases in which a cluster registry cannot work, whatever the user accepts. */
 
-import { stepAt } from '../../../../analysis/calls/call-graph';
+import { type CallSite, stepAt } from '../../../../analysis/calls/call-graph';
 import type { PlacedName } from '../../../../analysis/servers/process-names';
 import { roleOf } from '../../../../analysis/sources/file-role';
 import { definitionOf } from '../../../../analysis/values/data-flow';
@@ -11,7 +11,8 @@ import { packageOf } from '../../../../libraries/functions';
 import type { NoEditReason } from '../../../../lint/rule';
 import type { ProjectFacts } from '../../../../project/project';
 import type { Rooms } from '../../analysis/rooms/rooms';
-import { productionFilesWith } from '../../analysis/rooms/server-code';
+import { callsInFilesWith, productionFilesWith } from '../../analysis/rooms/server-code';
+import { modulesListedAt } from '../../analysis/rooms/starts';
 import { type Located, placeAt } from '../../analysis/rooms/tie';
 
 const because = (where: Located, message: string): NoEditReason => ({ ...placeAt(where), message });
@@ -34,8 +35,17 @@ export function obstacleInRooms({ children }: ProjectFacts, rooms: Rooms): NoEdi
   const listed = rooms.members.flatMap(({ server: { module } }) =>
     (children.get(module) ?? []).filter(({ path, supervisor }) => roleOf(path) === 'production' && supervisor !== module),
   );
-  const plain = listed[0] ?? rooms.starts.find((site) => stepAt(site).calls === 'Supervisor.start_child');
-  if (plain) return because(plain, 'A plain `Supervisor` starts the process here, and would exit if another node had its key.');
+  const listsRoom = (site: CallSite): boolean =>
+    modulesListedAt(rooms.code, site).some((module) => rooms.servers.some(({ server }) => server.module === module));
+  const plain =
+    listed[0] ??
+    rooms.starts.find((site) => stepAt(site).calls === 'Supervisor.start_child') ??
+    callsInFilesWith(rooms.code, /\bSupervisor\.(?:start_link|init)\b/).find(listsRoom);
+  if (plain)
+    return because(
+      plain,
+      'A plain `Supervisor` starts the process here, and would exit if another node had its key. Start it with `DynamicSupervisor.start_child/2` to get the edit.',
+    );
   const extra = severalExtraArgumentsOf(rooms);
   return extra && because(extra, 'The edit supports a supervisor with at most one of `extra_arguments`.');
 }

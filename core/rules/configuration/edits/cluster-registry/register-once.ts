@@ -11,6 +11,7 @@ import type { Conflict, Suggestion } from '../../../../lint/rule';
 import { mayConnectWithoutDiscovery } from '../../../../project/evidence';
 import { projectDiscoverySites } from '../../../../project/formation/formation';
 import type { ProjectFacts } from '../../../../project/project';
+import type { Label } from '../../../../text/labels';
 import { isReported } from '../../analysis/rooms/registry-uses';
 import { type Rooms, roomsOf } from '../../analysis/rooms/rooms';
 import { placeAt, type Tie } from '../../analysis/rooms/tie';
@@ -70,10 +71,7 @@ function suggestionFor(project: ProjectFacts, path: string, all: readonly Rooms[
     .flatMap((rooms) => otherNameRewrites(project, rooms, cures, module.name))
     .filter(({ file }) => module.isVisibleIn(file.path));
   const edits = withoutOwnPath(path, editsOf([...cures, ...unusedImportRewrites(cures), ...described]));
-  return withConflicts(
-    conflicts,
-    suggestFix({ title: 'Register it once in the cluster', caveat: caveatOf(project) }, ...edits, ...module.added),
-  );
+  return withConflicts(conflicts, suggestFix(labelFor(project), ...edits, ...module.added));
 }
 
 const conflictOf = ({ path, range, message, alike = [] }: Tie): Conflict => ({
@@ -83,13 +81,14 @@ const conflictOf = ({ path, range, message, alike = [] }: Tie): Conflict => ({
   remainsAs,
 });
 
-function caveatOf(project: ProjectFacts): string {
+function labelFor(project: ProjectFacts): Label {
   const isConnected = projectDiscoverySites(project).length > 0 || mayConnectWithoutDiscovery(project);
-  return [
+  const caveat = [
     'Each key runs once among connected nodes, and a node that stops takes its processes with it.',
     'While a node is silent, starts, restarts and calls to its processes wait, for over a minute.',
     'In a partition, or before a new node connects, a key can run twice: the younger copy is then stopped, and its state lost.',
     'For state that must survive: `netsplit decide --kind entity`.',
     ...(isConnected ? [] : ['Nothing connects the nodes yet: `netsplit decide --kind cluster`.']),
   ].join(' ');
+  return { title: 'Register it once in the cluster', caveat, needsDiscovery: !isConnected };
 }

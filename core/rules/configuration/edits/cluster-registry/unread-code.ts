@@ -10,9 +10,13 @@ import type { Rooms } from '../../analysis/rooms/rooms';
 import { productionFilesWith } from '../../analysis/rooms/server-code';
 import { inlineTemplatesIn } from '../../analysis/rooms/templates';
 
+const localPidCalls = String.raw`Process\.(?:alive\?|info|read_timer)`;
+
 export function unreadCodeConflicts({ code, templates }: ProjectFacts, { registry, supervisors, near }: Rooms): readonly Conflict[] {
   const names = [registry, ...supervisors].map((name) => wordOf(name).replace(/\W/g, '\\$&')).join('|');
   const named = String.raw`\b(?:Registry(?:\.\w+[?!]?\(|,\s*\{)|\w*Supervisor\.\w+\()\s*(?:[\w.:]*\b(?:${names})\b|unquote\b|@)`;
+  // A component or a `use` may get the values of a room without naming it.
+  const anywhere = String.raw`${named}|\b${localPidCalls}`;
   const conflictsIn = ({ path, start, text }: { path: string; start: number; text: string }, pattern: string, what: string) =>
     [...text.matchAll(new RegExp(pattern, 'g'))].map(({ 0: match, index }) => ({
       path,
@@ -23,13 +27,9 @@ export function unreadCodeConflicts({ code, templates }: ProjectFacts, { registr
   const inTemplates = [...files, ...code.gather([nodeLocalCallPattern], inlineTemplatesIn)].flatMap((template) => {
     const stem = template.path.replace(/(?:_html)?\/[^/]*\.html\.\w+$|\.html\.\w+$/, '');
     const isNear = [...near].some((path) => path.startsWith(stem));
-    return conflictsIn(
-      template,
-      isNear ? String.raw`${named}|\bProcess\.(?:alive\?|info|read_timer)|monotonic_time|:ets\.\w+` : named,
-      'a template',
-    );
+    return conflictsIn(template, `${anywhere}|monotonic_time${isNear ? '|:ets\\.\\w+' : ''}`, 'a template');
   });
-  const inCode = productionFilesWith(code, new RegExp(String.raw`\b(?:Registry|${names})\b`)).flatMap((file) => {
+  const inCode = productionFilesWith(code, new RegExp(String.raw`\b(?:Registry|${names})\b|${localPidCalls}`)).flatMap((file) => {
     const { path, errorAt = file.tooDeepAt ?? (file.broken ? 0 : undefined) } = file;
     if (errorAt !== undefined)
       return {
@@ -39,7 +39,7 @@ export function unreadCodeConflicts({ code, templates }: ProjectFacts, { registr
       };
     const quotes = file.exprs.filter(({ kind }) => kind === 'quote');
     return quotes.flatMap(({ range }) =>
-      conflictsIn({ path, start: range.start, text: withBlankProse(textOf(file, range)) }, named, 'a `quote`'),
+      conflictsIn({ path, start: range.start, text: withBlankProse(textOf(file, range)) }, anywhere, 'a `quote`'),
     );
   });
   return [...inTemplates, ...inCode];

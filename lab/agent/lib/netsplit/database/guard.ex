@@ -58,19 +58,12 @@ defmodule Netsplit.Database.Guard do
   end
 
   @doc "What `adopt/1` needs to guard another VM in the same way. Nil before `install/1`."
-  @spec export() :: {map, [tuple]} | nil
-  def export do
-    with %{} = settings <- :persistent_term.get(__MODULE__, nil),
-         do: {settings, Patch.hooked_by([__MODULE__, SQLite.Driver])}
-  end
+  @spec export() :: map | nil
+  def export, do: :persistent_term.get(__MODULE__, nil)
 
-  @doc "Guards a peer node, which may have neither the code path nor the configuration yet."
-  @spec adopt({map, [tuple]}) :: :ok
-  def adopt({settings, patches}) do
-    :persistent_term.put(__MODULE__, settings)
-    for {module, functions, hook, path} <- patches, do: Patch.wrap(module, functions, hook, path)
-    :ok
-  end
+  @doc "Gives a peer node the routes. It must also repeat this module's patches."
+  @spec adopt(map) :: :ok
+  def adopt(settings), do: :persistent_term.put(__MODULE__, settings)
 
   @doc "Asks each Repo which database it is connected to."
   @spec verify(map) :: nil

@@ -39,6 +39,10 @@ defmodule Netsplit.Drill.Text do
   @spec value(term) :: String.t()
   def value(term), do: IO.iodata_to_binary(print(term, &opaque_placeholder/1))
 
+  @doc "Shortens a value for the report of a script. A pid shows its node, which is the same in each run."
+  @spec shown(term) :: String.t()
+  def shown(term), do: shorten(IO.iodata_to_binary(print(term, &opaque_with_node/1)))
+
   @doc "Whether a map is a struct that prints as one value, such as a date."
   @spec scalar_struct?(map) :: boolean
   def scalar_struct?(map), do: Map.get(map, :__struct__) in @scalar_structs
@@ -144,6 +148,9 @@ defmodule Netsplit.Drill.Text do
 
   defp opaque_with_id(term),
     do: String.replace(opaque_placeholder(term), "<>", "<#{:erlang.phash2(term)}>")
+
+  defp opaque_with_node(pid) when is_pid(pid), do: "#PID<on #{node_label(node(pid))}>"
+  defp opaque_with_node(term), do: opaque_placeholder(term)
 
   defp opaque_placeholder(term) when is_pid(term), do: "#PID<>"
   defp opaque_placeholder(term) when is_reference(term), do: "#Reference<>"

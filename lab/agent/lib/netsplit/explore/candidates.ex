@@ -95,7 +95,7 @@ defmodule Netsplit.Explore.Candidates do
     capped =
       Enum.map(
         over,
-        &{&1, "only #{@max_candidates} functions are explored; another --seed chooses others"}
+        &{&1, "only #{@max_candidates} functions are explored; another seed chooses others"}
       )
 
     left_out =
@@ -280,7 +280,7 @@ defmodule Netsplit.Explore.Candidates do
 
   defp exclusion_reason(%{mfa: {module, name, _} = mfa, does: does}, options) do
     cond do
-      Enum.any?(options.removed, &matches?(mfa, &1)) -> "--explore-without names it"
+      Enum.any?(options.removed, &matches?(mfa, &1)) -> "you left it out"
       :added in does -> nil
       effect = Effects.unsafe_reason({:call, module, name}) -> effect
       :migrates in does -> "it runs migrations"

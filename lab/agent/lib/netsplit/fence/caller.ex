@@ -53,8 +53,12 @@ defmodule Netsplit.Fence.Caller do
         do: place
   end
 
-  defp stack(pid),
-    do: with({_, frames} <- Process.info(pid, :current_stacktrace), do: frames, else: (_ -> []))
+  defp stack(pid) do
+    case Process.info(pid, :current_stacktrace) do
+      {_, frames} -> frames
+      _ -> []
+    end
+  end
 
   defp own_place(frames) do
     Enum.find_value(frames, fn {module, _, _, location} ->

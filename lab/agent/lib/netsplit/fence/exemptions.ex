@@ -4,6 +4,8 @@ defmodule Netsplit.Fence.Exemptions do
   this in step with the table in `docs/lab/README.md`.
   """
 
+  alias Netsplit.Files.Copy
+
   # By the module that starts the program.
   @starters %{
     # They only read, and OTP needs them at any time. So the strict fence lets them start too.
@@ -43,7 +45,7 @@ defmodule Netsplit.Fence.Exemptions do
   def files do
     for {:ok, [[home]]} <- [:init.get_argument(:home)],
         file = Path.join(home, ".erlang.cookie"),
-        Netsplit.Files.Copy.stat(file) == nil,
+        Copy.stat(file) == nil,
         do: file
   end
 end

@@ -38,6 +38,13 @@ defmodule Netsplit.Fence.Hosts do
       allowed?(address) or name_server?(address) -> :open
       not local?(address) -> :blocked
       settings().isMachineOpen and not ignored?(address) -> :open
+      true -> listener_verdict(type, address)
+    end
+  end
+
+  @spec listener_verdict(socket_type, term) :: :open | :closed | :blocked
+  defp listener_verdict(type, address) do
+    cond do
       Listeners.in_lab?(type, address) -> :open
       Listeners.vacant?(type, address) -> :closed
       # A node may have begun to listen since the first look.

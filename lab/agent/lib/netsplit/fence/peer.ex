@@ -4,9 +4,9 @@ defmodule Netsplit.Fence.Peer do
   starts it. That happens in the node's boot, before `:peer` reports it as started.
   """
 
-  alias Netsplit.{Fence, Files}
   alias Netsplit.Database.Guard
-  alias Netsplit.Fence.{Disk, Origin, Sockets, Strict}
+  alias Netsplit.{Fence, Files, Patch}
+  alias Netsplit.Fence.{Disk, Origin, Sockets, SQLite, Strict}
 
   @boot_limit_ms 30_000
   @poll_ms 20
@@ -79,7 +79,8 @@ defmodule Netsplit.Fence.Peer do
       settings: Fence.settings(),
       servers: Sockets.servers(),
       strict?: Strict.on?(),
-      guard: Guard.export()
+      guard: Guard.export(),
+      patches: Patch.hooked_by([SQLite, Guard, Netsplit.Database.SQLite.Driver])
     }
   end
 
@@ -103,6 +104,10 @@ defmodule Netsplit.Fence.Peer do
     Fence.install(%{settings | temporary: System.get_env("TMPDIR", settings.temporary)})
     Fence.permit(inherited.servers)
     if inherited.guard, do: Guard.adopt(inherited.guard)
+
+    for {module, names, hook, path} <- inherited.patches,
+        do: Patch.wrap(module, names, hook, path)
+
     if inherited.strict?, do: Strict.turn_on()
     :proc_lib.init_ack(:ok)
     Process.sleep(:infinity)

@@ -83,8 +83,12 @@ defmodule Netsplit.Fence.Strict do
 
   @doc "Returns and clears the first target that was blocked since the last call."
   @spec take_met() :: Fence.target() | nil
-  def take_met,
-    do: with([{_, target}] <- :ets.take(__MODULE__, :met), do: target, else: (_ -> nil))
+  def take_met do
+    case :ets.take(__MODULE__, :met) do
+      [{_, target}] -> target
+      _ -> nil
+    end
+  end
 
   @doc "Announces the next trial of `--explore`."
   @spec rehearse(:idle | :fenced | :passing) :: true
@@ -116,6 +120,10 @@ defmodule Netsplit.Fence.Strict do
   defp trial, do: get(:trial, :none)
   defp put(key, value), do: :ets.insert(__MODULE__, {key, value})
 
-  defp get(key, default),
-    do: with([{_, value}] <- :ets.lookup(__MODULE__, key), do: value, else: (_ -> default))
+  defp get(key, default) do
+    case :ets.lookup(__MODULE__, key) do
+      [{_, value}] -> value
+      _ -> default
+    end
+  end
 end

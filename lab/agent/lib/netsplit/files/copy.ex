@@ -47,12 +47,6 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  @doc """
-  Marks a path as copied before the node restarted, so that a deleted file does not reappear.
-  """
-  @spec mark_fetched(Path.t()) :: Path.t()
-  def mark_fetched(path), do: record_copied(path, path)
-
   defp record_copied(path, resolved) do
     :ets.insert(__MODULE__, {path, resolved})
     resolved

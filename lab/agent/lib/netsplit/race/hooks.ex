@@ -57,7 +57,7 @@ defmodule Netsplit.Race.Hooks do
   defp with_commit(other), do: other
 
   defp step(module, function, arguments) do
-    if Pause.side() do
+    if Pause.side() && not Operations.endpoint_setting?(module, function, arguments) do
       description = Operations.describe(module, function, arguments)
 
       if changes_memory?(description) do

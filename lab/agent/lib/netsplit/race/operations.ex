@@ -111,6 +111,15 @@ defmodule Netsplit.Race.Operations do
   @spec modules() :: [module]
   def modules, do: Enum.uniq(Map.keys(@operations) ++ Keyword.keys(@sleeps ++ @random))
 
+  @doc "Whether the call is one with which a Phoenix endpoint reads its own configuration."
+  @spec endpoint_setting?(module, atom, [term]) :: boolean
+  def endpoint_setting?(:persistent_term, :get, [{Phoenix.Endpoint, _} | _]), do: true
+
+  def endpoint_setting?(:ets, :lookup, [table, _key]) when is_atom(table),
+    do: function_exported?(table, :__sockets__, 0)
+
+  def endpoint_setting?(_module, _function, _arguments), do: false
+
   @spec describe(module, atom, [term]) :: description
   def describe(module, _function, [_connection, command | _]) when module in [Redix, :eredis] do
     verbs = redis_verbs(command)

@@ -203,7 +203,15 @@ defmodule Netsplit.Race.Pause do
     name = Exception.format_mfa(module, function, arity)
     name = String.replace(name, ~r/^anonymous fn\/\d+ in /, "")
 
-    Path.basename(to_string(named)) == Path.basename(file) and
-      %{path: file, line: line, function: name, own: own?}
+    same_file?(to_string(named), file) and %{path: file, line: line, function: name, own: own?}
+  end
+
+  # Code that a library injects may keep its own file and line. The base name alone does not show
+  # that: Phoenix has an `endpoint.ex` too. The starts of the two paths may differ.
+  defp same_file?(named, file) do
+    [named, file]
+    |> Enum.map(&(&1 |> Path.split() |> Enum.reverse() |> Enum.take(2)))
+    |> Enum.zip()
+    |> Enum.all?(fn {x, y} -> x == y end)
   end
 end

@@ -4,6 +4,8 @@ defmodule Netsplit.Replay.Times do
   where each one moves, for a replay as for a race file.
   """
 
+  alias Netsplit.Race.Stubs
+
   @typedoc "`kind` is `date`, `naive`, `utc`, `zone:NAME` or `text`. A zone's `text` is in UTC."
   @type marker :: %{kind: String.t(), text: String.t()}
   @type move :: %{kind: String.t(), text: String.t(), moved: String.t()}
@@ -41,7 +43,7 @@ defmodule Netsplit.Replay.Times do
   @spec list(%{terms: [Path.t()], answers: [Path.t()]}) :: [marker]
   def list(%{terms: terms, answers: answers}) do
     (Enum.map(terms, &File.read!/1) ++
-       Enum.flat_map(answers, &Netsplit.Race.Stubs.read_recorded_results/1))
+       Enum.flat_map(answers, &Stubs.read_recorded_results/1))
     |> Enum.map(&:erlang.binary_to_term/1)
     |> markers([])
     |> Enum.uniq()

@@ -54,7 +54,14 @@ defmodule Netsplit.Steps.Calls do
           (module == Registry or Netsplit.Steps.Libraries.stateful_dependency(module) != nil) ->
         :start
 
-      Stores.call_category(module, function) not in [nil, :start, :repo, :source, :publish] ->
+      Stores.call_category(module, function) not in [
+        nil,
+        :start,
+        :repo,
+        :source,
+        :publish,
+        :cluster
+      ] ->
         :look
 
       true ->
@@ -76,7 +83,7 @@ defmodule Netsplit.Steps.Calls do
   @spec describe(atom, module, atom, list) :: %{
           :kind => atom,
           :text => String.t(),
-          optional(:file) => term
+          optional(atom) => term
         }
   def describe(:request, _, :dispatch, [_, _, method, path | _]),
     do: describe_request(method, path)
@@ -102,8 +109,19 @@ defmodule Netsplit.Steps.Calls do
 
   def describe(kind, module, function, arguments) do
     text = Exception.format_mfa(module, function, length(arguments))
-    %{kind: kind, text: text, file: Program.app_source_path(module)}
+    file = Program.app_source_path(module)
+
+    local? =
+      if file,
+        do: Enum.any?(arguments, &(&1 == self() or is_reference(&1) or is_port(&1))),
+        else: kind == :look and not cluster_wide?(List.first(arguments))
+
+    %{kind: kind, text: text, file: file, isLocal: local?}
   end
+
+  defp cluster_wide?({:global, _}), do: true
+  defp cluster_wide?({:via, registry, _}), do: registry != Registry
+  defp cluster_wide?(target), do: is_pid(target)
 
   defp describe_request(method, path) do
     [path | _] = String.split(to_string(path), "?")

@@ -19,6 +19,11 @@ defmodule Netsplit.Steps.Gate do
     apply(module, function, arguments)
   end
 
+  defp intercept(:cluster, {module, function, arguments}) do
+    Journal.record_access(Stores.cluster(), :read)
+    apply(module, function, arguments)
+  end
+
   defp intercept(:new, {module, function, [name | _] = arguments}) do
     handle = apply(module, function, Sharing.public_table_arguments(module, arguments))
 
@@ -36,16 +41,21 @@ defmodule Netsplit.Steps.Gate do
   defp intercept(:start, call) do
     result = Sharing.start_unless_running(call)
 
-    with {:ok, pid} when is_pid(pid) <- result, %{} = store <- Stores.for_server(pid) do
+    with {:ok, pid} when is_pid(pid) <- result, %{} = store <- started_server(pid, call) do
       if store.kind != :registry, do: note_created(store)
       if Journal.serving_step?(), do: Restart.register_cleanup({Process, :exit, [pid, :kill]})
+
+      if store.kind == :cluster and node(pid) != node(),
+        do: State.at_home(fn -> State.put({:test, {:placed, pid}}, store.server) end)
+
       record(store, :write, if(elem(call, 1) != :start_link, do: call))
     end
 
     with {:error, {:already_started, pid}} <- result,
-         %{} = store <- Stores.for_server(pid),
+         %{} = store <- started_server(pid, call),
          do: Journal.record_access(store, :read)
 
+    if is_tuple(result) and elem(result, 0) == :ok, do: record_children_change(call, call)
     result
   end
 
@@ -53,6 +63,7 @@ defmodule Netsplit.Steps.Gate do
     pid = List.last(arguments)
     store = if function == :terminate_child and is_pid(pid), do: Stores.for_server(pid)
     if store, do: record(store, :write, nil)
+    record_children_change(call, nil)
 
     if Sharing.any_shared?() and is_pid(pid),
       do: Sharing.apply_on_node(node(pid), call),
@@ -76,6 +87,20 @@ defmodule Netsplit.Steps.Gate do
   end
 
   defp intercept(family, call), do: Indirect.seen(family, fn -> access_store(family, call) end)
+
+  # A pid does not show its name in every registry, such as syn.
+  defp started_server(pid, {_, _, arguments}) do
+    options = List.last(arguments)
+    Stores.for_server(pid) || if Keyword.keyword?(options), do: Stores.for_server(options[:name])
+  end
+
+  defp record_children_change({module, function, [supervisor | _]}, replayed)
+       when module in [Supervisor, DynamicSupervisor] and
+              function in [:start_child, :terminate_child] do
+    with %{} = store <- Stores.for_children(supervisor), do: record(store, :write, replayed)
+  end
+
+  defp record_children_change(_call, _replayed), do: nil
 
   defp access_store(family, {module, function, arguments} = call) do
     store = Stores.for_call(family, module, function, arguments)
@@ -168,15 +193,21 @@ defmodule Netsplit.Steps.Gate do
   defp replay_call(_store, call, _version), do: call
 
   defp record(store, :write, call) do
-    Journal.record_access(store, :write)
+    Journal.record_access(Map.put(store, :blind, blind_write?(store, call)), :write)
     Restart.note_write(store, call)
   end
 
+  defp blind_write?(%{kind: :children}, _call), do: true
+
+  defp blind_write?(%{kind: kind}, {_, function, _}) when kind in [:table, :term],
+    do: function in [:insert, :put, :put_env]
+
+  defp blind_write?(_store, _call), do: false
+
   defp note_created(store) do
     Declarations.record_declaration(store)
-
-    if Journal.serving_step?(),
-      do: State.at_home(fn -> State.put({:test, {:made, store.name}}, true) end)
+    # This outlasts the test, as the store may.
+    State.at_home(fn -> State.put({:made, store.name}, Journal.serving_step?()) end)
   end
 
   # A test may start a server with a custom table name. Treat that table as the same store as the

@@ -28,9 +28,11 @@ defmodule Netsplit.Steps.Journal do
 
     stateful? = Enum.any?(steps, fn step -> Enum.any?(step.touches, & &1.store) end)
     repeats = State.all({:test, {:repeat, :_}})
+    crashes = State.all({:test, {:crash, :_}})
     spoiled = State.get({:test, :spoiled})
     State.take({:test, :_})
-    %{steps: if(stateful?, do: steps, else: []), repeats: repeats, spoiled: spoiled}
+    steps = if stateful?, do: steps, else: Enum.map(steps, &%{&1 | touches: []})
+    %{steps: steps, repeats: repeats, crashes: crashes, spoiled: spoiled}
   end
 
   @doc "Returns the index of the latest step: -1 before the first, and nil outside a test."
@@ -57,6 +59,19 @@ defmodule Netsplit.Steps.Journal do
 
   @spec invalidate_run(String.t()) :: boolean
   def invalidate_run(reason), do: State.put_new({:test, :spoiled}, reason)
+
+  @doc "Records the crash of a process of this node, also while a read is repeated."
+  @spec record_crash(map) :: term
+  def record_crash(crash) do
+    crash = Map.put(crash, :node, State.label(node()))
+
+    State.at_home(fn ->
+      with index when index not in [nil, -1] <-
+             current_step_index() || State.get({:test, :repeating}),
+           do:
+             State.put({:test, {:crash, State.increment(:crashes)}}, Map.put(crash, :step, index))
+    end)
+  end
 
   @doc "Runs a function without recording its store accesses."
   @spec without_recording((() -> result)) :: result when result: term
@@ -85,6 +100,7 @@ defmodule Netsplit.Steps.Journal do
     }
 
     touch = if store, do: Map.merge(touch, Program.current_location()), else: touch
+    touch = for flag <- [:asks, :blind], store[flag], into: touch, do: {flag, true}
     about = store && Map.take(store, [:name, :kind, :library])
 
     if Stores.module_of(self()) not in @replicated_server_modules,

@@ -43,11 +43,19 @@ defmodule Netsplit.Steps.Remote do
     catch
       kind, reason ->
         stack = __STACKTRACE__
+        reason = explain_here(reason, stack)
         fn -> :erlang.raise(kind, reason, stack) end
     after
       Process.put(@caller_key, outer)
     end
   end
+
+  # On the pid's own node, the error's text would blame another argument.
+  defp explain_here(:badarg, [{:erlang, function, _, _} | _] = stack)
+       when function in [:process_info, :is_process_alive],
+       do: Exception.normalize(:error, :badarg, stack)
+
+  defp explain_here(reason, _stack), do: reason
 
   @doc """
   Runs a function on node a, in the waiting test process. If none is waiting, as for a LiveView,

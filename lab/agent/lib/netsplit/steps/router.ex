@@ -64,10 +64,13 @@ defmodule Netsplit.Steps.Router do
           place: test_location()
         })
 
+      placement = State.get(:placement, %{})
+      called? = step[:file] != nil and (latest + 1) in Map.get(placement, :asCalls, [])
+      step = if called? and kind == :look, do: %{step | kind: :call}, else: step
       State.put({:test, :busy?}, true)
 
       try do
-        run_step(step, latest + 1, call, State.get(:placement, %{}))
+        run_step(step, latest + 1, call, placement)
       after
         State.put({:test, :busy?}, false)
       end
@@ -95,7 +98,8 @@ defmodule Netsplit.Steps.Router do
     catch
       kind, reason ->
         text = Netsplit.Drill.Text.failure(kind, reason, __STACKTRACE__)
-        Journal.put_step(index, Map.put(step, :answer, Netsplit.Drill.Text.shorten(text, 80)))
+        answer = Netsplit.Drill.Text.shorten(text, 80)
+        Journal.put_step(index, Map.merge(step, %{answer: answer, raised: true}))
         :erlang.raise(kind, reason, __STACKTRACE__)
     else
       value ->
@@ -142,13 +146,17 @@ defmodule Netsplit.Steps.Router do
   defp node_label(%{kind: :look}, _, _, _),
     do: Journal.step(State.get({:test, :last_write}))[:node] || :a
 
-  defp node_label(_, index, _, %{onB: [first, last]}) when index >= first and index <= last,
-    do: :b
+  defp node_label(_, index, _, %{onB: ranges}),
+    do: if(Enum.any?(ranges, fn [first, last] -> index in first..last//1 end), do: :b, else: :a)
 
   defp node_label(_, _, _, _), do: :a
 
   defp sync_nodes(label, pause) do
     Settings.synchronize()
+
+    Journal.without_recording(fn ->
+      Enum.each(State.take({:test, {:placed, :_}}), &await_name/1)
+    end)
 
     with %{node: writer} when writer != label <- Journal.step(State.get({:test, :unsettled})) do
       Process.sleep(pause)
@@ -157,6 +165,16 @@ defmodule Netsplit.Steps.Router do
     end
 
     Disk.synchronize()
+  end
+
+  # Horde may start a process on the other node, even if no step runs there.
+  defp await_name(name, tries \\ 100) do
+    found = State.on_both(fn -> State.try_or_default(fn -> GenServer.whereis(name) end) end)
+
+    if tries > 0 and Enum.any?(found) and nil in found do
+      Process.sleep(20)
+      await_name(name, tries - 1)
+    end
   end
 
   defp await_idle(tries \\ 50) do

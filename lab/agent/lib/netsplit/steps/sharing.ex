@@ -1,11 +1,11 @@
 defmodule Netsplit.Steps.Sharing do
   @moduledoc """
   Makes both nodes use one copy of a store, to confirm that the store caused a failure. The copy
-  is on the first node that has one. Registry results are merged instead, since members must be
-  local.
+  is on the first node that has one. The results of a Registry or a supervisor are merged instead,
+  since members must be local.
   """
 
-  alias Netsplit.Steps.{Journal, Remote, State, Stores}
+  alias Netsplit.Steps.{Journal, Program, Remote, State, Stores}
 
   @type call :: {module, atom, list}
 
@@ -25,7 +25,7 @@ defmodule Netsplit.Steps.Sharing do
   @spec created_by_test?(Journal.store()) :: boolean
   def created_by_test?(%{target: target, name: name}) do
     not State.home?() and not Stores.exists?(target) and not State.get(:booting?, false) and
-      State.at_home(fn -> Stores.exists?(target) and !State.get({:test, {:made, name}}) end) and
+      State.at_home(fn -> Stores.exists?(target) and !State.get({:made, name}) end) and
       State.at_home(fn -> :application.get_application(owner(target)) == :undefined end)
   end
 
@@ -43,10 +43,36 @@ defmodule Netsplit.Steps.Sharing do
   @spec call(atom, Journal.store(), call) :: term
   def call(family, store, {module, function, arguments} = call),
     do:
-      if(shared?(store),
+      if(shared?(store) and not per_node_line?(),
         do: call_shared(family, store, call),
         else: apply(module, function, arguments)
       )
+
+  # The application merges the nodes' answers itself, so a shared copy would count twice.
+  defp per_node_line? do
+    with [_ | _] = lines <- State.get(:per_node, []),
+         %{path: path, line: line} <- Program.current_location().place,
+         do: "#{path}:#{line}" in lines,
+         else: (_ -> false)
+  end
+
+  # As in `:rpc.multicall(Registry, :select, …)`, which has no line in the application.
+  defp asked_by_node? do
+    {_, stack} = Process.info(self(), :current_stacktrace)
+    List.keymember?(stack, :erpc, 0)
+  end
+
+  defp call_shared(:registry, _store, {_, function, [_ | rest]} = call)
+       when function in [:keys, :values],
+       do: apply_on_node(node(List.last(rest)), call)
+
+  defp call_shared(:children, %{target: name}, {module, function, _}) do
+    State.on_both(fn ->
+      if Process.whereis(name), do: [apply(module, function, [name])], else: []
+    end)
+    |> Enum.concat()
+    |> Enum.reduce(&merge_children/2)
+  end
 
   defp call_shared(:registry, _store, call), do: apply_on_node(node(), call)
 
@@ -101,10 +127,24 @@ defmodule Netsplit.Steps.Sharing do
   @doc false
   @spec registry(atom, list, function) :: term
   def registry(_function, [name | _] = arguments, original) do
-    if any_shared?() and shared?(Stores.for_registry(name)),
-      do: Enum.reduce(State.on_both(fn -> apply(original, arguments) end), &merge_results/2),
-      else: apply(original, arguments)
+    if any_shared?() and shared?(Stores.for_registry(name)) and
+         not (per_node_line?() or asked_by_node?()),
+       do: Enum.reduce(State.on_both(fn -> apply(original, arguments) end), &merge_results/2),
+       else: apply(original, arguments)
   end
+
+  # `:supervisor.count_children/1` returns a keyword list, and Elixir's a map.
+  defp merge_children(second, %{} = first), do: Map.merge(first, second, fn _, a, b -> a + b end)
+
+  defp merge_children(second, [{_, _} | _] = first),
+    do: Keyword.merge(first, second, fn _, a, b -> a + b end)
+
+  # A child with an id runs on each node.
+  defp merge_children(second, first),
+    do:
+      Enum.uniq_by(first ++ second, fn {id, pid, _, _} ->
+        if id == :undefined, do: pid, else: id
+      end)
 
   defp merge_results(second, first) when is_list(first), do: first ++ second
   defp merge_results(second, first) when is_integer(first), do: first + second

@@ -10,6 +10,18 @@ defmodule Netsplit.Steps.Stores do
 
   @server_modules [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
+  @listing_functions ~w(which_children count_children)a
+  @cluster_functions %{
+    :global => ~w(whereis_name register_name re_register_name registered_names send)a,
+    :syn => ~w(lookup whereis_name register members join publish multi_call send)a,
+    :pg => ~w(get_members join)a,
+    :rpc => ~w(call multicall)a,
+    :erpc => ~w(call multicall)a,
+    GenServer => ~w(multi_call)a,
+    Horde.Registry => ~w(lookup whereis_name register select match dispatch count)a,
+    Horde.DynamicSupervisor => @listing_functions,
+    Swarm => ~w(whereis_name register_name whereis_or_register_name members send)a
+  }
   @server_functions ~w(call cast get update get_and_update stop whereis)a
   @keyed_ets_functions ~w(lookup lookup_element member delete take update_counter update_element)a
   @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
@@ -37,6 +49,14 @@ defmodule Netsplit.Steps.Stores do
   def call_category(m, :start_child) when m in @supervisors, do: :start
   def call_category(DynamicSupervisor, :terminate_child), do: :pid
   def call_category(:erlang, :is_process_alive), do: :pid
+
+  def call_category(m, f)
+      when m in [Supervisor, DynamicSupervisor, :supervisor] and f in @listing_functions,
+      do: :children
+
+  for {module, functions} <- @cluster_functions,
+      do: def(call_category(unquote(module), f) when f in unquote(functions), do: :cluster)
+
   def call_category(m, f) when m in @server_modules and f in @server_functions, do: :server
   def call_category(Process, :whereis), do: :server
   def call_category(Ecto.Repo.Supervisor, :start_link), do: :repo
@@ -76,6 +96,7 @@ defmodule Netsplit.Steps.Stores do
 
   def for_call(:server, _, _, [server | _]), do: for_server(server)
   def for_call(:registry, _, _, [name | _]), do: Map.put(for_registry(name), :target, name)
+  def for_call(:children, _, _, [supervisor | _]), do: for_children(supervisor)
   def for_call(:broadcast, _, _, _), do: %{kind: :broadcast, name: "the local broadcast"}
 
   def for_call(:library, module, _, arguments) do
@@ -205,6 +226,23 @@ defmodule Netsplit.Steps.Stores do
   @spec exists?(term) :: boolean
   def exists?(name),
     do: is_atom(name) and (Process.whereis(name) != nil or :ets.whereis(name) != :undefined)
+
+  @doc "The store of a supervisor's children, if each node has a supervisor of that name."
+  @spec for_children(term) :: Journal.store() | nil
+  def for_children(name) when is_atom(name),
+    do: Map.put(new_store(:children, "the child list of", name), :target, name)
+
+  def for_children(pid) when is_pid(pid) and node(pid) == node() do
+    with {:registered_name, name} when is_atom(name) <- Process.info(pid, :registered_name),
+         do: for_children(name),
+         else: (_ -> nil)
+  end
+
+  def for_children(_other), do: nil
+
+  @doc "Stands for any cluster-wide registry, and for a call to other nodes."
+  @spec cluster() :: Journal.store()
+  def cluster, do: %{kind: :cluster, name: "the cluster", asks: true}
 
   @spec for_registry(term) :: Journal.store()
   def for_registry(name), do: new_store(:registry, "the Registry", name)

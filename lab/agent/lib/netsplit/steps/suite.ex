@@ -2,9 +2,8 @@ defmodule Netsplit.Steps.Suite do
   @moduledoc "Hooks into ExUnit to record each test, and reruns single tests."
 
   alias Netsplit.{Control, Patch}
-  alias Netsplit.Drill.Text
   alias Netsplit.Record.Modules
-  alias Netsplit.Steps.{Journal, Program, Settings, State}
+  alias Netsplit.Steps.{Failures, Journal, Program, Settings, State}
 
   @compile {:no_warn_undefined, [ExUnit, ExUnit.Server]}
   # `ExUnit.Server.add_module/2` came with `parameterize:`, in Elixir 1.18.
@@ -80,31 +79,12 @@ defmodule Netsplit.Steps.Suite do
       name = String.replace_prefix(Atom.to_string(test.name), "test ", "")
       name = if parameters == %{}, do: name, else: "#{name} with #{inspect(parameters)}"
       about = %{id: id, name: name, path: Modules.relative_path(tags.file), line: tags.line}
-      run = Map.merge(journal, %{test: about, failure: describe_failure(state, test.module)})
+      failure = Failures.describe(state, test.module)
+      run = Map.merge(journal, %{test: about, failure: failure, isOneNode: !!tags[:one_node]})
       State.put_new({:known, id}, {test.module, test.name, parameters, File.cwd!()})
       if State.second_node_joined?(), do: State.put(:run, run), else: Control.emit(:test_ran, run)
     end
   end
-
-  defp describe_failure(nil, _module), do: nil
-  defp describe_failure({:invalid, %{state: state}}, module), do: describe_failure(state, module)
-
-  defp describe_failure({:failed, [{kind, reason, stack} | _]}, module) do
-    lines = for {^module, _, _, location} <- stack, do: location[:line]
-    %{message: failure_message(kind, reason, stack), line: List.first(lines)}
-  end
-
-  defp failure_message(_, %{__struct__: ExUnit.AssertionError} = error, _),
-    do:
-      error
-      |> Exception.message()
-      |> String.split("\narguments:")
-      |> hd()
-      |> String.replace(~r/\s*\n\s*(?=\w+: )/, "; ")
-      |> Text.one_line()
-
-  defp failure_message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
-  defp failure_message(kind, reason, stack), do: Text.failure(kind, reason, stack)
 
   @spec rerun(String.t(), map) :: map
   def rerun(id, placement) do

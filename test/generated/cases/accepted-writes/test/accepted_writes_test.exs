@@ -1,7 +1,7 @@
 defmodule AcceptedWritesTest do
   use ExUnit.Case
   import ExUnit.CaptureLog
-  alias Shop.{Latest, Once, Repo, Rows, Sums}
+  alias Shop.{Latest, Once, Quota, Repo, Rows, Sums}
 
   defp sql(statement), do: Repo.query!(statement).rows
   defp flush(buffer), do: send(buffer, :write) && :sys.get_state(buffer, :infinity)
@@ -17,7 +17,9 @@ defmodule AcceptedWritesTest do
       catch_error(Latest.report(longest, bad))
     end
 
-    for id <- ["a\0", <<255>>, longest <> longest] do
+    assert Quota.Writer.id!(:inet.ntoa({127, 0, 0, 1})) == "127.0.0.1"
+
+    for id <- ["a\0", ~c"a\0", ["ab", "c"], <<255>>, longest <> longest] do
       assert_raise ArgumentError, fn -> Latest.report(id, 1) end
       assert_raise ArgumentError, fn -> Sums.add(id) end
     end
@@ -27,12 +29,14 @@ defmodule AcceptedWritesTest do
     assert sql("SELECT id, value FROM latest") == [[longest, good]]
   end
 
-  test "a flush that commits after its timeout counts once" do
+  # Calls `count` twice for each id. The flush after each round times out.
+  defp time_out_twice(buffer, table, count) do
+    sql("DROP SEQUENCE IF EXISTS batches")
     sql("CREATE SEQUENCE batches")
 
     # The second batch waits for the test's lock, ignores its cancellation, and commits late.
     sql("""
-    CREATE FUNCTION stall() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    CREATE OR REPLACE FUNCTION stall() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
       IF nextval('batches') = 1 THEN RETURN NULL; END IF;
       LOOP
         BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL;
@@ -41,21 +45,32 @@ defmodule AcceptedWritesTest do
     END $$
     """)
 
-    sql("CREATE TRIGGER stall AFTER INSERT ON sums EXECUTE FUNCTION stall()")
+    sql("CREATE TRIGGER stall AFTER INSERT ON #{table} EXECUTE FUNCTION stall()")
 
-    time_out_twice = fn ->
+    rounds = fn ->
       sql("SELECT pg_advisory_xact_lock(1)")
 
       for amount <- [1, 10] do
-        :sys.suspend(Sums, :infinity)
-        for id <- 1..10_001, do: :ok = Sums.add(id, amount)
-        assert capture_log(fn -> :sys.resume(Sums) && flush(Sums) end) =~ "Write postponed"
+        :sys.suspend(buffer, :infinity)
+        for id <- 1..10_001, do: :ok = count.(id, amount)
+        assert capture_log(fn -> :sys.resume(buffer) && flush(buffer) end) =~ "Write postponed"
       end
     end
 
-    Repo.transaction(time_out_twice, timeout: :infinity)
+    Repo.transaction(rounds, timeout: :infinity)
+  end
+
+  test "a flush that commits after its timeout counts once" do
+    time_out_twice(Sums, "sums", &Sums.add/2)
     drain(Sums)
     assert sql("SELECT total, count(*) FROM sums GROUP BY total") == [[11, 10_001]]
+  end
+
+  test "a quota's flush that commits after its timeout counts once" do
+    time_out_twice(Quota, "quota", fn id, _amount -> Quota.check(id) end)
+    Stream.repeatedly(fn -> flush(Quota) end) |> Enum.find(&(&1.unconfirmed == []))
+    assert sql("SELECT used, count(*) FROM quota GROUP BY used") == [[2, 10_001]]
+    assert Enum.all?(:ets.tab2list(Quota), &match?({_key, 2, 0}, &1))
   end
 
   test "once raises in a transaction, so the retry runs" do

@@ -18,7 +18,11 @@ defmodule Shop.OneNodeTest do
   end
 
   test "a room that stops leaves no name behind" do
-    :ok = GenServer.stop(elem(Room.start_link(:brief), 1))
+    {:ok, room} = Room.start_link(:brief)
+    keeper = :global.whereis_name({ClusterRegistry, {Shop.Rooms, :brief}})
+    # Without the monitor, only the keeper's periodic check would free the name.
+    eventually!(fn -> {:process, room} in elem(Process.info(keeper, :monitors), 1) end)
+    :ok = GenServer.stop(room)
 
     eventually!(fn -> not Enum.any?(:global.registered_names(), &match?({_, {_, :brief}}, &1)) end)
   end

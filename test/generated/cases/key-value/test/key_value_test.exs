@@ -19,9 +19,13 @@ defmodule KeyValueTest do
 
   setup do: %{id: System.os_time()}
 
-  test "a file comes back, and its download link cannot overwrite it" do
+  test "a file comes back, and neither of its links can overwrite it" do
     {:ok, key, url} = Files.upload()
-    assert {:ok, %{status_code: 200}} = Http.request(:put, url, <<0, 255>>)
+    once = [{"if-none-match", "*"}]
+    assert {:ok, %{status_code: 200}} = Http.request(:put, url, <<0, 255>>, once)
+    assert {:ok, %{status_code: 412}} = Http.request(:put, url, "other", once)
+    assert {:ok, %{status_code: refused}} = Http.request(:put, url, "other")
+    assert refused in [400, 403]
     {:ok, url} = Files.download(key)
     assert {:ok, %{body: <<0, 255>>}} = Http.request(:get, url)
     assert {:ok, %{status_code: 403}} = Http.request(:put, url, "other")

@@ -22,4 +22,10 @@ defmodule ObanJobsTest do
     Oban.drain_queue(queue: :default)
     assert Shop.Repo.delete!(Shop.Repo.reload!(job)).state == "retryable"
   end
+
+  test "a job is kept until its work is written" do
+    {:ok, job} = Shop.UnwrittenJob.enqueue(1)
+    Oban.drain_queue(queue: :default)
+    assert Shop.Repo.delete!(Shop.Repo.reload!(job)).state == "retryable"
+  end
 end

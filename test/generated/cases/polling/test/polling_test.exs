@@ -6,11 +6,16 @@ defmodule PollingTest do
   # Answers one fetch, and returns its request.
   defp serve(listener, status, etag, body, more \\ "") do
     send(Settings, :fetch)
+    request = answer(listener, status, etag, body, more)
+    :sys.get_state(Settings, :infinity)
+    request
+  end
+
+  defp answer(listener, status, etag, body, more) do
     {:ok, socket} = :gen_tcp.accept(listener)
     {:ok, request} = :gen_tcp.recv(socket, 0)
     headers = "#{more}etag: #{etag}\r\ncontent-length: #{byte_size(body)}\r\nconnection: close"
     :ok = :gen_tcp.send(socket, "HTTP/1.1 #{status} \r\n#{headers}\r\n\r\n#{body}")
-    :sys.get_state(Settings, :infinity)
     request
   end
 
@@ -52,5 +57,19 @@ defmodule PollingTest do
 
     serve(listener, 200, "second", ~s({"limit": 2}))
     assert {Settings.get(:beta, :default), Settings.get("limit")} == {:default, 2}
+  end
+
+  test "the children after it start with the published values", %{listener: listener} do
+    :ok = Supervisor.terminate_child(Shop.Supervisor, Settings)
+
+    boot = fn ->
+      {:ok, _pid} = Supervisor.restart_child(Shop.Supervisor, Settings)
+      Settings.get(:booted)
+    end
+
+    task = Task.async(boot)
+    assert Task.yield(task, 100) == nil
+    answer(listener, 200, "boot", ~s({"booted": true}), "")
+    assert Task.await(task, :infinity) == true
   end
 end

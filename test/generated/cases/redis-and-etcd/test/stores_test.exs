@@ -41,8 +41,10 @@ defmodule StoresTest do
   end
 
   test "a token stays revoked past its expiry, for nodes whose clocks are behind" do
-    Revoked.revoke("a", System.os_time(:second) - 1)
-    assert Revoked.revoked?("a")
+    # A mutant's run finds the keys of the run before.
+    id = "#{System.os_time()}"
+    Revoked.revoke(id, System.os_time(:second) - 1)
+    assert Revoked.revoked?(id)
     refute Revoked.revoked?("b")
   end
 

@@ -1,6 +1,6 @@
 defmodule RetriesTest do
   use ExUnit.Case
-  alias Shop.{Cart, Events, Once}
+  alias Shop.{Cart, Events, Once, Revoked, Values}
 
   defp redis(command), do: Redix.command!(Shop.Redix, command)
   defp await(check), do: check.() || (Process.sleep(20) && await(check))
@@ -57,5 +57,23 @@ defmodule RetriesTest do
     assert Cart.put("ada", :pen, 0) == :ok
     assert redis(["TTL", "cart:ada"]) > 100
     assert Cart.items("ada") == %{"book" => 1}
+  end
+
+  test "a load that overlaps a change stores nothing" do
+    key = "price-#{System.os_time()}"
+    assert Values.fetch(key, &(Values.delete(&1) && :old)) == :old
+    assert Values.fetch(key, fn _key -> :new end) == :new
+    assert Values.fetch(key, fn _key -> :loaded_again end) == :new
+    assert redis(["TTL", "values:1:#{key}"]) > 0
+
+    Values.delete(key)
+    Values.fetch(key, &(Values.put(&1, :written) && :old))
+    assert Values.get(key) == :written
+  end
+
+  test "a second revocation can extend the first, but not end it" do
+    now = System.os_time(:second)
+    for expires_at <- [now + 600, now + 60_000, now + 60, 1], do: Revoked.revoke("a", expires_at)
+    assert redis(["TTL", "revoked:a"]) > 60_000
   end
 end

@@ -28,6 +28,14 @@ defmodule SqlDatabasesTest do
     assert_raise Postgrex.Error, ~r/read-only/, fn -> Replica.query!("DELETE FROM pages") end
   end
 
+  test "the replica returns only the rows of the tenant that the primary scopes to" do
+    import Ecto.Query, only: [from: 2]
+    Repo.query!("CREATE TABLE notes AS SELECT generate_series(1, 2) AS tenant")
+    catch_up()
+    Process.put(:tenant, 2)
+    assert Replica.all(from(note in "notes", select: note.tenant)) == [2]
+  end
+
   test "the replica connects with the settings of the primary" do
     catch_up()
     assert one(Replica, "SHOW application_name") == "shop"

@@ -29,13 +29,28 @@ defmodule SqlMeasurementsTest do
   end
 
   test "a new day does not wait for a report" do
-    insert = fn -> Series.insert(1, ~U[2030-01-02 00:00:00Z], %{}) end
+    now = DateTime.utc_now()
+    insert = fn -> Series.insert(1, now, %{}) end
     assert overlap(fn -> sql("SELECT * FROM series") end, insert) == {:free, :ok}
-    assert sql("SELECT id FROM series_20300102") == [["1"]]
+    assert sql("SELECT id FROM series_#{Date.to_iso8601(now, :basic)}") == [["1"]]
+  end
+
+  test "only a recent day is created by its first row" do
+    insert = &Series.insert(1, DateTime.add(DateTime.utc_now(), &1, :day), %{})
+    days = fn -> sql("SELECT count(*) FROM pg_inherits WHERE inhparent = 'series'::regclass") end
+    before = days.()
+    for far <- [-20_000, -8, 3, 20_000], do: assert_raise(ArgumentError, fn -> insert.(far) end)
+    assert days.() == before
+    for near <- [-6, 1], do: assert(insert.(near) == :ok)
+
+    Series.create_day(~D[2001-01-01])
+    assert Series.insert(1, ~U[2001-01-01 12:00:00Z], %{}) == :ok
+    Series.drop_day(~D[2001-01-01])
+    assert_raise ArgumentError, fn -> Series.insert(2, ~U[2001-01-01 12:00:00Z], %{}) end
   end
 
   test "dropping a day gives way to a report" do
-    Series.insert(1, ~U[2030-01-01 00:00:00Z], %{})
+    Series.create_day(~D[2030-01-01])
     drop = fn -> catch_error(Series.drop_day(~D[2030-01-01])) end
 
     Shop.Repo.transaction(fn ->

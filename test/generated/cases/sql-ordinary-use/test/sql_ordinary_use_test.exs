@@ -84,6 +84,11 @@ defmodule SqlOrdinaryUseTest do
     client = :inet.ntoa({127, 0, 0, 1})
     assert Quota.check(client) == :ok
     for slots <- [Slots, Queue], do: assert(slots.take(client, 1, 1) == {:ok, :taken})
+
+    for list <- [["ab", "c"], [1, "ab"]] do
+      assert_raise ArgumentError, fn -> Quota.check(list) end
+      for slots <- [Slots, Queue], do: assert_raise(ArgumentError, fn -> slots.take(list, 1, 1) end)
+    end
   end
 
   test "twenty callers share one result" do
@@ -172,8 +177,9 @@ defmodule SqlOrdinaryUseTest do
   end
 
   test "concurrent rows create their days" do
-    twenty(&Series.insert(&1, DateTime.add(~U[2030-01-01 00:00:00Z], -rem(&1, 2)), %{}))
-    Series.drop_day(~D[2029-12-31])
+    today = Date.utc_today()
+    twenty(&Series.insert(&1, DateTime.add(DateTime.new!(today, ~T[00:00:00]), -rem(&1, 2)), %{}))
+    Series.drop_day(Date.add(today, -1))
     assert sql("SELECT count(*) FROM series") == [[10]]
   end
 

@@ -4,7 +4,6 @@ alias Shop.{Device, Entry, Room}
 
 drill "an id has one process after a cut, and calls wait for no other" do
   steps do
-    on(nodes(), :syn.set_event_handler(Room))
     assert on(:a, Room.call(1, {:put, :side, :a})) == :ok
     cut(:a)
     wait_until(on(:b, Room.call(1, {:put, :side, :b})) == :ok)
@@ -29,18 +28,16 @@ drill "an id has one process after a cut, and calls wait for no other" do
   end
 end
 
-drill "a loser that traps exits stops, whichever module handles all scopes" do
+drill "a loser that traps exits stops, and the application keeps its own event handler" do
   steps timeout: "2m" do
-    for handler <- [Entry, Room] do
-      on(nodes(), :syn.set_event_handler(handler))
-      cut(:a)
-      {:ok, winner} = on(:a, Agent.start(Entry, :put, [handler, :a]))
-      {:ok, loser} = on(:b, Agent.start(Entry, :put, [handler, :b]))
-      on(:b, Agent.update(loser, &trap_exits/1))
-      heal()
-      wait_until(on(:b, Process.alive?(loser)) == false)
-      wait_until(on(:b, Entry.fetch(handler)) == {:ok, winner, :a})
-    end
+    assert on(:a, Application.get_env(:syn, :event_handler)) == nil
+    cut(:a)
+    {:ok, winner} = on(:a, Agent.start(Entry, :put, [1, :a]))
+    {:ok, loser} = on(:b, Agent.start(Entry, :put, [1, :b]))
+    on(:b, Agent.update(loser, &trap_exits/1))
+    heal()
+    wait_until(on(:b, Process.alive?(loser)) == false)
+    wait_until(on(:b, Entry.fetch(1)) == {:ok, winner, :a})
   end
 end
 

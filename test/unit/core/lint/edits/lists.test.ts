@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { addItemAfter, removeItem } from '../../../../../core/lint/edits/lists';
+import { removeItem } from '../../../../../core/lint/edits/lists';
 import { removeSetting } from '../../../../../core/lint/edits/manifests';
+import { insertAfter } from '../../../../../core/project/additions/items';
 import { applyEdits, type Range, type TextEdit } from '../../../../../core/text/positions';
+import { parser } from '../../../../support/parser';
 
 /** The text after an edit of the range between « and ». */
 function edited(marked: string, build: (text: string, range: Range) => TextEdit | undefined) {
@@ -21,7 +23,7 @@ test('an item is added on the line of its neighbour, or on its own, and comments
   };
   for (const [before, after] of Object.entries(cases))
     assert.equal(
-      edited(before, (text, range) => addItemAfter(text, range, 'new')),
+      edited(before, (text, range) => insertAfter(text, { range }, 'new')),
       after,
     );
 });
@@ -37,8 +39,13 @@ test('a list item is removed with its comma, and a sole config setting with its 
     '[\r\n  a,\r\n  «b»\r\n]': '[\r\n  a\r\n]',
     'import Config\n\nconfig :a, A,\n  «b: 1»\n\nconfig :c, d: 2\n': 'import Config\n\nconfig :c, d: 2\n',
     'config :a, b: 1, «c: 2»\n': 'config :a, b: 1\n',
+    'x = 1\nconfig  @app , A, «b: 1»\n': 'x = 1\n',
+    'x = 1\nconfig :a, # the only one\n  «b: 1»\n': 'x = 1\n',
+    '[\n  a,\n  # config :a,\n  «b: 1»\n]': '[\n  a\n  # config :a,\n]',
+    'if x,\n  do:\n    config(:a, «b: 1»)\n': undefined,
   };
-  for (const [before, after] of Object.entries(cases)) assert.equal(edited(before, removeItem), after);
+  const remove = (text: string, range: Range) => removeItem(parser.extract('config/config.exs', text), range);
+  for (const [before, after] of Object.entries(cases)) assert.equal(edited(before, remove), after);
 });
 
 test('a flag or variable is removed without breaking a continued line', () => {

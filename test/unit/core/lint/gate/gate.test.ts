@@ -42,6 +42,10 @@ const refused: readonly (readonly [RegExp, string, Edit?])[] = [
   [/unbound variable `key`/, 'def get(id), do: {id«¦, key»}'],
   [/unbound variable `row`/, 'def get(id) do\nif id do\nrow = 1\nrow\nend\n«id¦row»\nend'],
   [/unbound variable `key`/, 'import Ecto.Query\ndef get, do: «all()¦from(s in Shelf, where: s.id == ^key)»'],
+  [/unbound variable `repo`/, 'def get(«repo¦_repo»), do: repo.one(Shelf)', { caveat: 'Check that `repo` is an Ecto Repo.' }],
+  [/unbound variable `repo`/, `import Ecto.Query\ndef get(«repo¦_repo»), do: Shelf |> repo.one() |> then(& &1) |> exclude(:select)`],
+  [/unbound variable `repo`/, `import Ecto.Multi\ndef get, do: run(new(), :row, fn «repo¦_repo», _ -> repo.one(Shelf) end)`],
+  [/unbound variable `id`/, `import Ecto.Multi\ndef get(«id¦_id»), do: run(new(), :row, fn _, _ -> {:ok, id} end)`],
   [/underscored variable `_id`/, 'def get(_id), do: «1¦_id»'],
   [/reads `@limit`/, 'def get, do: «1¦@limit»'],
   [/calls `retry\/1`/, 'use GenServer\ndef get(id), do: «id¦retry(id)»'],
@@ -80,6 +84,7 @@ const refused: readonly (readonly [RegExp, string, Edit?])[] = [
 const passing: readonly (readonly [string, Edit?])[] = [
   ['def get(unused), do: {missing, gone()«¦, missing, gone()»}'],
   ['import Ecto.Query\ndef get(key), do: «all(key)¦from(s in Shelf, where: s.id == ^key)»'],
+  ['import Ecto.Multi\ndef get, do: run(new(), :row, fn repo, _ -> «repo.one(Shelf)¦repo.one(from(s in Shelf, select: s.id))» end)'],
   ['def get(id), do: «id¦match?({:ok, _row}, id)»'],
   ['def get(id), do: «id¦retry(id)»', { caveat: 'Define `retry/1`.' }],
   ['use Unknown\ndef get(id), do: «id¦imported(id)»'],

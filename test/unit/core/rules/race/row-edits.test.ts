@@ -13,7 +13,7 @@ const project = {
   'lib/repo.ex': module('Repo', 'use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres'),
   'lib/wallet.ex': module(
     'Wallet',
-    'use Ecto.Schema\nschema "wallets" do\nfield :balance, :integer\nfield :tags, :map\nfield :state, :string\nend',
+    'use Ecto.Schema\nschema "wallets" do\nfield :balance, :integer\nfield :failed_attempts, :integer\nfield :locked_at, :utc_datetime\nfield :tags, :map\nfield :state, :string\nend',
   ),
   'lib/seat.ex': module(
     'Seat',
@@ -147,10 +147,25 @@ test('a check of what the request writes is named, and an unrelated check is not
     );
   const mark = 'Shop.Repo.update!(Ecto.Changeset.change(order, state: "paid"))';
   const conflictWith = (test: string, conflict: RegExp) => assertEdit(credit, /lock_row!/, [conflict], { 'lib/hook.ex': caller(test) });
-  conflictWith('order.state == "open"', /^if order\.state.*`state` is read from a struct.*Lock and reload that row/);
-  conflictWith('open?(order)', /^if open\?.*`open\?` is read from a struct/);
+  conflictWith('order.state == "open"', /^if order\.state.*`state` depends on a struct.*Lock and reload that row/);
+  conflictWith('open?(order)', /^if open\?.*`open\?` depends on a struct/);
   conflictWith('wallet.balance < 100', /^if wallet\.balance.*two requests can both pass it/);
   conflictWith('order.total > 0', /^Shop\.Repo\.update!.*may record that the update was made/);
+});
+
+test('for a limit of attempts, the advice is to count before the attempt', () => {
+  const fail = (more = '') =>
+    `def fail(%Wallet{} = wallet) do\nRepo.update(change(wallet, failed_attempts: wallet.failed_attempts + 1${more}))\nend`;
+  const caller = (test: string) => ({
+    'lib/door.ex': module(
+      'Door',
+      `def open(wallet, pin) do\ncond do\n${test} -> :locked\npin == "1" -> :ok\ntrue -> Shop.Bank.fail(wallet)\nend\nend`,
+    ),
+  });
+  const advice = /Count each attempt before it is made/;
+  assertEdit(fail(), /lock_row!/, [advice], caller('wallet.failed_attempts >= 5'));
+  assertEdit(fail(', locked_at: DateTime.utc_now()'), /lock_row!/, [advice], caller('wallet.locked_at != nil'));
+  assertEdit(fail(', state: "failed"'), /lock_row!/, [/Lock and reload that row/], caller('wallet.state == "failed"'));
 });
 
 test('the old value is a conflict where a caller passes it on, or where it is stored beside the update', () => {
@@ -241,4 +256,74 @@ test("a plug is a conflict only on the routes of the request's own action", () =
   });
   assertEdit(credit, /lock_row!/, [], routed('other'));
   assertEdit(credit, /lock_row!/, [/^plug Vendor\.Once/], routed('pay'));
+});
+
+const increment = /update_all\(\s*inc: \[balance: /;
+const reload = /wallet = lock_row!\(wallet, \[:balance\]\)/;
+const debit = (amount: string) => `Repo.update(change(wallet, balance: wallet.balance - ${amount}))`;
+const pay = (body: string, more = '') => `def pay(%Wallet{} = wallet, n) do\n${body}\nend\n${more}`;
+const ifCovered = (test: string, body: string) => `if ${test} do\n${body}\nelse\n{:error, :poor}\nend`;
+
+test('an amount that is computed from the old value gets a lock, since two increments would both take it', () => {
+  assertEdit(pay(debit('min(wallet.balance, n)')), reload, []);
+  assertEdit(pay(`paid = payable(wallet, n)\n${debit('paid')}`, 'defp payable(row, n), do: min(row.balance, n)'), reload, []);
+  assertEdit(pay(debit('min(wallet.failed_attempts, n)')), increment, []);
+});
+
+test('code moves into an update_all only if its variables mean the same there', () => {
+  assertEdit(pay(`left = wallet.balance - n\nn = "#{n}"\nRepo.update!(change(wallet, balance: left))\nn`), reload, []);
+  assertEdit(pay(ifCovered('wallet.balance >= n', `n = n + 1\n${debit('n')}`)), reload, []);
+  assertEdit(pay(`if wallet.balance > 0 do\nn = n + 1\n${debit('n')}\nelse\n{:error, n}\nend`), reload, []);
+  assertEdit(pay(`n = n + 1\n${ifCovered('wallet.balance >= n', debit('n'))}`), increment, []);
+});
+
+test('a limit that may be an atom stays in Elixir', () => {
+  const body = ifCovered('wallet.balance < limit(n)', 'Repo.update(change(wallet, balance: wallet.balance + 1))');
+  assertEdit(pay(body, 'defp limit(:pro), do: :infinity\ndefp limit(_), do: 10'), reload, []);
+  assertEdit(pay(body, 'defp limit(:pro), do: 100\ndefp limit(_), do: 10'), increment, []);
+});
+
+test('an increment is the first edit only if it sets the timestamp that the update did', () => {
+  const stamped = (options: string) => ({
+    'lib/wallet.ex': module('Wallet', `use Ecto.Schema\nschema "wallets" do\nfield :balance, :integer\ntimestamps(${options})\nend`),
+  });
+  const untyped = `def pay(wallet, n), do: ${debit('n')}`;
+  assertEdit(untyped, /inc: \[balance: -n\], set: \[updated_at:/, [], stamped(''));
+  assertEdit(untyped, /inc: \[balance: -n\]\)/, [], stamped('updated_at: false'));
+  assertEdit(untyped, reload, [], stamped('updated_at: :changed_at'));
+  assertEdit(untyped, reload, [], stamped('type: :integer, autogenerate: {System, :os_time, []}'));
+  assertEdit(pay(`{:ok, paid} = ${debit('n')}\npaid.updated_at`), reload, [], stamped(''));
+});
+
+test('a check in an earlier step of a Multi is a conflict, wherever that step is written', () => {
+  const load = (result: string) => `wallet = Repo.get!(Wallet, id)\n${result}`;
+  const steps = (body: string) => [
+    ['Multi.run(:wallet, load(id))', `defp load(id), do: fn _, _ ->\n${body}\nend`],
+    ['Multi.run(:wallet, fn _, _ -> load(id) end)', `defp load(id) do\n${body}\nend`],
+    ['Multi.put(:id, id) |> Multi.run(:wallet, &load/2)', `defp load(_, %{id: id}) do\n${body}\nend`],
+    ['Multi.run(:wallet, __MODULE__, :load, [id])', `def load(_, _, id) do\n${body}\nend`],
+    ['load(id)', `defp load(multi, id) do\nMulti.run(multi, :wallet, fn _, _ ->\n${body}\nend)\nend`],
+  ];
+  const updates = [
+    [`Multi.run(:paid, fn _, %{wallet: wallet} -> ${debit('3')} end)`, ''],
+    ['lower()', `defp lower(multi), do: Multi.run(multi, :paid, fn _, %{wallet: wallet} -> ${debit('3')} end)`],
+  ];
+  const programsWith = (result: string) =>
+    steps(load(result)).flatMap(([first, loader]) =>
+      updates.map(
+        ([second, payer]) => `def pay(id) do\nMulti.new()\n|> ${first}\n|> ${second}\n|> Repo.transaction()\nend\n${loader}\n${payer}`,
+      ),
+    );
+  for (const functions of programsWith(ifCovered('wallet.balance >= 3', '{:ok, wallet}')))
+    assertEdit(functions, reload, [/^if wallet\.balance >= 3 do: `balance` is checked before the lock/]);
+  for (const functions of programsWith('{:ok, wallet}')) assertEdit(functions, increment, []);
+});
+
+test('a lock in the step that reads the row covers the check of a later step', () => {
+  const steps = [
+    'Multi.run(:wallet, fn _, _ -> {:ok, Repo.get!(Wallet, id)} end)',
+    `Multi.run(:check, fn _, %{wallet: wallet} ->\n${ifCovered('wallet.balance >= n', '{:ok, n}')}\nend)`,
+    'Multi.update(:paid, fn %{wallet: wallet} -> change(wallet, balance: wallet.balance - n) end)',
+  ];
+  assertEdit(`def pay(id, n) do\nMulti.new()\n|> ${steps.join('\n|> ')}\n|> Repo.transaction()\nend`, /Repo\.get!\(lock\(Wallet/, []);
 });

@@ -27,6 +27,15 @@ test('few clusters boot at once, more run at once, and a small one does not over
   assert.deepEqual(await loadAll(), [0, 1, 2, 3, 4]);
 });
 
+test('a cluster boots beside earlier ones only while they leave a core idle', async () => {
+  const startedOn = async (cores: number) => {
+    const { started } = ask(new NodePool(() => ({ cores, bytes: 64e9, freeBytes: 64e9 })), [5, 5, 5, 5]);
+    await settled();
+    return started.length;
+  };
+  assert.deepEqual([await startedOn(2), await startedOn(4), await startedOn(16)], [1, 2, 4]);
+});
+
 test('clusters run one at a time while memory is short', async () => {
   const machine = { cores: 64, bytes: 64e9, freeBytes: 64e9 };
   const pool = new NodePool(() => machine);

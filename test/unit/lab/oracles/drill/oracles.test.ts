@@ -210,8 +210,8 @@ for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
 }
 
 test('each rule of a drill has a planted fault', () => {
-  // These two rules need real nodes, so test/lab/drill-from-tests.test.ts covers them.
-  const ofTests = ['drill-state-on-one-node', 'drill-state-lost-at-deploy'];
+  // These are rules of `--from-tests`: see test/lab/drill-from-tests.test.ts and test/cli/two-nodes.test.ts.
+  const ofTests = ['drill-crash-on-two-nodes', 'drill-state-on-one-node', 'drill-state-lost-at-deploy'];
   const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') && !ofTests.includes(id) ? [id] : []));
   const withCalls = (['state-reset', 'change-unheard', 'not-linearizable'] as const).flatMap(
     (kind) => judge(failureCases[kind]!.history()).failures,

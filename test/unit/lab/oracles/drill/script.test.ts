@@ -1,8 +1,10 @@
 /** How the history of a script is judged beside invariants and `observe`, and how its calls are listed. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { drillDetails } from '../../../../../cli/src/assistant/drill-answer';
 import { answerLines } from '../../../../../cli/src/drill/script-answers';
+import { failureView } from '../../../../../cli/src/drill/view';
+import { stepLines } from '../../../../../cli/src/lab/steps';
 import { noColours } from '../../../../../cli/src/terminal/text';
 import { judge } from '../../../../../lab/drill/judge/judge';
 import { scriptResultChanges } from '../../../../../lab/drill/picture/script';
@@ -154,7 +156,7 @@ test('a passing script lists its results in all runs, and a loop does not crowd 
   const loop = [1, 2, 3, 4, 5].map((id) => classed(`{:ok, ${id}}`));
   const history = historyOf([...loop, classed('{:error, :busy}', 'b')], {}, { assertions: 1 });
   const clusters = [...history.clusters, ...historyOf([classed('{:error, :busy}')], {}, { assertions: 1 }).clusters];
-  assert.deepEqual(answerLines({ history: { ...history, clusters }, result: judge(history) }, noColours), [
+  assert.deepEqual(answerLines({ history: { ...history, clusters }, result: judge(history) }), [
     ...[1, 2, 3].map((id) => `  line 3, on a: f() returned {:ok, ${id}}`),
     '  line 3, on a and b: f() returned {:error, :busy}',
     '  … 2 other results, which --format json lists',
@@ -188,8 +190,8 @@ test('a long timeline omits some repeated calls, but keeps the fault and the wri
   const write = { ...call('Shop.add(1)'), place: { ...place, line: 9 } };
   const [failure] = resultOf([...loop, { at, type: 'step', text: 'a is cut off' }, write, ...loop], {}, { outcome: 'failed' }).failures;
   assert.ok(failure);
-  const lines = drillDetails({ ...failure, ...place, steps: failure.steps.map((step) => ({ ...step, ...step.place })) });
-  assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n… 10 steps\n/);
+  const lines = stepLines(failureView(failure, String), noColours, 120);
+  assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n +… 10 steps\n/);
 });
 
 test('a failure message shortens a long condition in its middle, and the details have all of it', () => {

@@ -6,7 +6,7 @@ defmodule Netsplit.Database.SQLite.Driver do
 
   alias Netsplit.Database.Guard
   alias Netsplit.Database.SQLite.{Locks, Query, Target}
-  alias Netsplit.Patch
+  alias Netsplit.{Fence, Patch}
 
   @wrapped_callbacks [
     connect: 1,
@@ -20,18 +20,20 @@ defmodule Netsplit.Database.SQLite.Driver do
 
   @spec install() :: :ok
   def install do
-    Patch.wrap(Exqlite.Sqlite3, [open: 1, open: 2], {__MODULE__, :open})
+    Fence.SQLite.install({__MODULE__, :call})
     Patch.wrap(Exqlite.Connection, @wrapped_callbacks, {__MODULE__, :callback})
   end
 
   @doc false
-  @spec open(:open, list, function) :: term
-  def open(:open, [path | rest], original) do
+  @spec call(atom, list, function) :: term
+  def call(:open, [path | rest], original) do
     case redirect(database: path) do
       {:ok, options} -> apply(original, [options[:database] | rest])
       {:error, error} -> {:error, error.message}
     end
   end
+
+  def call(name, arguments, original), do: Fence.SQLite.call(name, arguments, original)
 
   # `connect` is redirected as well as `open`, because it first creates the file's directory.
   @doc false

@@ -33,10 +33,14 @@ defmodule Netsplit.Drill.Script.Comparison do
     |> Enum.flat_map(fn [{_node, {text, _operands}} | _] = same ->
       values =
         for {node, {_text, operands}} <- same, {name, value} <- operands do
-          "#{name}#{if node, do: " on #{node}"}: #{Text.shorten(Text.value(value))}"
+          operand_line(node, name, value)
         end
 
       if text == condition, do: values, else: ["last comparison: `#{text}`" | values]
     end)
   end
+
+  @spec operand_line(term, term, term) :: String.t()
+  defp operand_line(node, name, value),
+    do: "#{name}#{if node, do: " on #{node}"}: #{Text.shown(value)}"
 end

@@ -101,7 +101,7 @@ defmodule Netsplit.Drill.Script.Ending do
     do: failed_assertion(error, site)
 
   defp classify(:error, {:badmatch, value} = reason, [{module, _, _, _} | _] = stack, site) do
-    text = short_text(value)
+    text = Text.shown(value)
 
     if in_file?(module),
       do: failed("the pattern does not match #{text}", ["right: #{text}"], site),
@@ -126,7 +126,7 @@ defmodule Netsplit.Drill.Script.Ending do
   @spec with_variables(Exception.t(), keyword) :: Exception.t()
   def with_variables(error, variables) do
     lines =
-      for {name, value} <- variables, !is_function(value), do: "\n#{name} = #{short_text(value)}"
+      for {name, value} <- variables, !is_function(value), do: "\n#{name} = #{Text.shown(value)}"
 
     %{error | message: Enum.join([error.message | lines])}
   end
@@ -146,13 +146,11 @@ defmodule Netsplit.Drill.Script.Ending do
     values =
       for {name, value} <- [left: left, right: error.right] ++ arguments,
           value != absent,
-          do: "#{name}: #{short_text(value)}"
+          do: "#{name}: #{Text.shown(value)}"
 
     lines = for line <- [summary | values] ++ more, line != "", do: Text.shorten(line)
     failed(code || Text.shorten(summary), lines, site)
   end
-
-  defp short_text(value), do: Text.shorten(Text.value(value))
 
   defp in_file?(module),
     do: module == Netsplit.Drill.Expressions or Source.Modules.from_file?(module)

@@ -174,7 +174,7 @@ defmodule Netsplit.Drill.Script.Operands do
   end
 
   defp explain({:several, answers}, site) do
-    "tests the list of the nodes' answers, #{Text.shorten(Text.value(answers))}, as if it were " <>
+    "tests the list of the nodes' answers, #{Text.shown(answers)}, as if it were " <>
       "one answer. Move the test inside `on`, as in " <>
       "`#{site[:spelling] || "on(nodes(), EXPR == VALUE)"}`, or compare with a list of all answers."
   end

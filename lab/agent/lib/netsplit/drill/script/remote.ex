@@ -52,7 +52,7 @@ defmodule Netsplit.Drill.Script.Remote do
 
     %{
       outcome: :returned,
-      answer: Text.shorten(Text.value(value)),
+      answer: Text.shown(value),
       class: Netsplit.Result.classify(value),
       result: result
     }

@@ -80,9 +80,20 @@ defmodule Netsplit.Drill.Script.Watch do
   def written(code) do
     Macro.postwalk(code, fn
       {{:., _, [module, _]}, _, [code | _]} when module in [__MODULE__, Operands, Script] -> code
-      other -> other
+      other -> captured_argument(other) || other
     end)
   end
+
+  # Within a capture, the compiler has replaced `&1` with a variable: `x1` in Elixir 1.14.
+  defp captured_argument({name, meta, context}) when is_atom(name) and is_atom(context) do
+    case {Atom.to_string(name), context, meta[:capture]} do
+      {_, _, position} when is_integer(position) -> {:&, [], [position]}
+      {"x" <> position, :elixir_fn, _} -> {:&, [], [String.to_integer(position)]}
+      _ -> nil
+    end
+  end
+
+  defp captured_argument(_code), do: nil
 
   defp instrument({:|>, _, [first, next]}, scope, env),
     do: instrument(Macro.pipe(first, next, 0), scope, env)
