@@ -33,7 +33,7 @@ const file = (name) => workspace.workspaceFolders[0].uri.fsPath + '/../' + name;
 const textOf = (parts) => parts.map(({ value }) => (typeof value === 'string' ? value : '')).join('');
 const model = { id: 'scripted', name: 'Scripted', family: 'scripted', version: '1', maxInputTokens: 1e6, maxOutputTokens: 1e4 };
 let lastCall = 0;
-exports.activate = () =>
+exports.activate = () => {
   lm.registerLanguageModelChatProvider('scripted', {
     provideLanguageModelChatInformation: () => [{ ...model, isUserSelectable: true, capabilities: { toolCalling: true } }],
     provideTokenCount: async () => 1,
@@ -50,6 +50,9 @@ exports.activate = () =>
       progress.report(tool ? new LanguageModelToolCallPart('call' + ++lastCall, tool, call[1]) : new LanguageModelTextPart(reply));
     },
   });
+  // VS Code asks a provider for its models only on demand, or if it reads chatLanguageModels.json after it has loaded the extension.
+  return lm.selectChatModels({ vendor: 'scripted' });
+};
 `;
 
 /** Writes the extension into `folder` and returns its VSIX. */
