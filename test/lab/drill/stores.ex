@@ -59,20 +59,34 @@ defmodule Tables do
 
   def init(mode) do
     if mode == :rejoin, do: Process.send_after(self(), :compare, 500)
-    {:ok, join(Node.list())}
+    {:ok, one_at_a_time(fn -> join(Node.list()) end)}
   end
 
   def handle_info(:compare, state) do
-    first = Enum.min([node() | Enum.filter(Node.list(), &runs_mnesia?/1)])
-
-    if first not in :mnesia.system_info(:running_db_nodes) do
-      :stopped = :mnesia.stop()
-      Process.sleep(1_000)
-      join([first])
-    end
-
+    if first_apart(), do: one_at_a_time(fn -> rejoin(first_apart()) end)
     Process.send_after(self(), :compare, 500)
     {:noreply, state}
+  end
+
+  # A join can hang for ever if a peer stops Mnesia meanwhile.
+  defp one_at_a_time(change) do
+    with :aborted <- :global.trans({__MODULE__, self()}, change, [node() | Node.list()], 0) do
+      Process.sleep(:rand.uniform(200))
+      one_at_a_time(change)
+    end
+  end
+
+  defp first_apart do
+    first = Enum.min([node() | Enum.filter(Node.list(), &runs_mnesia?/1)])
+    if first not in :mnesia.system_info(:running_db_nodes), do: first
+  end
+
+  defp rejoin(nil), do: :ok
+
+  defp rejoin(first) do
+    :stopped = :mnesia.stop()
+    Process.sleep(1_000)
+    join([first])
   end
 
   defp runs_mnesia?(node), do: :rpc.call(node, :mnesia, :system_info, [:is_running], 500) == :yes
