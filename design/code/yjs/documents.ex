@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
 
   The channel forwards client messages with `Yex.Sync.SharedDoc.send_yjs_message/2`, and pushes
   each `{:yjs, message, doc}` that it receives. In a partition each side has a process, which
-  saves if it reaches the database. If it closes without reaching it, only clients have its edits.
+  saves once it reaches the database. If its node stops before that, only clients have its edits.
   """
 
   @behaviour Yex.Sync.SharedDoc.PersistenceBehaviour
@@ -17,6 +17,7 @@ defmodule MyApp.Thing do
   @load ~s|SELECT data FROM "thing" WHERE document = $1 ORDER BY id|
   @insert ~s|INSERT INTO "thing" (document, data) VALUES ($1, $2)|
   @delete ~s|DELETE FROM "thing" WHERE document = $1 RETURNING data|
+  @retry_ms 5_000
 
   @doc "Opens a document and observes it. It closes when its last observer exits."
   @spec join(String.t() | integer | atom) :: {:ok, pid} | {:error, term}
@@ -53,16 +54,31 @@ defmodule MyApp.Thing do
   end
 
   # Each edit is a row of its own: two processes that save the same document lose nothing.
-  # After a failed write the document stays in memory, and the next edit saves all of it.
+  # After a failed write, the state is the process that retries it. The next edit takes over, and
+  # saves the whole document.
   @impl true
   def update_v1(state, update, id, doc) do
-    {:ok, data} = if state == :unsaved, do: Yex.encode_state_as_update(doc), else: {:ok, update}
+    {:ok, data} = if state == :saved, do: {:ok, update}, else: Yex.encode_state_as_update(doc)
+    if is_pid(state), do: send(state, :replaced)
+    if save(id, data) == :ok, do: :saved, else: spawn(fn -> retry(id, data) end)
+  end
+
+  # Not linked: it must go on if the document closes during the outage.
+  defp retry(id, data) do
+    receive do
+      :replaced -> :ok
+    after
+      @retry_ms -> with :error <- save(id, data), do: retry(id, data)
+    end
+  end
+
+  defp save(id, data) do
     Repo.query!(@insert, [id, data])
-    :saved
+    :ok
   catch
     kind, reason ->
       Logger.warning("Document #{id} is not saved: #{Exception.format_banner(kind, reason)}")
-      :unsaved
+      :error
   end
 
   # When the last client leaves, compact all rows into one, including what another node has saved
