@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import * as agent from '../../lab/drill/cluster/agent';
 import { findDrillFiles, planDrillFiles } from '../../lab/drill/written';
 import type { Look, NodeReport } from '../../lab/history/drill';
@@ -51,6 +52,16 @@ const files = {
     def handle_cast(:release, from), do: {:noreply, GenServer.reply(from, :ok) && nil}
     def handle_cast({:ask, peer}, state), do: {:noreply, GenServer.call({__MODULE__, peer}, :hold, :infinity) && state}
     def handle_cast(:crash, state), do: {:noreply, Map.fetch!(%{state => 1}, :missing)}
+  end`,
+  'lib/slow.ex': `defmodule Shop.Slow do
+    use GenServer, shutdown: :infinity
+
+    def start_link(mode), do: GenServer.start_link(__MODULE__, mode)
+    def init(:in_init), do: {:ok, Agent.get(:gate, & &1, :infinity)}
+    def init(:in_tail_call), do: Agent.get(:gate, &{:ok, &1}, :infinity)
+    def init(:in_terminate), do: {:ok, Process.flag(:trap_exit, true) || :in_terminate}
+    def terminate(_, mode), do: mode && [Agent.get(:gate, & &1, :infinity)]
+    def poll, do: [GenServer.call(spawn_link(Process, :sleep, [:infinity]), :poll, :infinity)]
   end`,
   'lib/shop.ex': `defmodule Shop do
     def leader?, do: value(:leader)
@@ -475,6 +486,41 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.ok(report?.kind === 'application-exit');
         assert.deepEqual(report.place, at('billing', 5));
         assert.match(report.reason, /failed to start child: :billing .*already started/);
+      });
+
+      await t.test('a start or a stop that hangs is blamed on its child, not on another process that waits', async () => {
+        const poller = '{Task, &Shop.Slow.poll/0}';
+        const nested = (child: string) =>
+          `%{id: :nested, type: :supervisor, start: {Supervisor, :start_link, [[${child}], [strategy: :one_for_one, name: Shop.Nested]]}}`;
+        const setChildren = (children: string) => a.eval(`Application.put_env(:shop, :more, [${children}])`);
+        const holdup = () => a.call(agent.locateHoldup, {});
+        async function assertHeldUp(action: string, line: number): Promise<void> {
+          await a.eval(`:sys.suspend(:gate); Process.register(spawn(fn -> ${action} end), :action)`);
+          while ((await a.eval('Process.info(Process.whereis(:gate), :messages)')) === '{:messages, []}') await delay(20);
+          await a.eval('spawn(Shop.Slow, :poll, [])');
+          assert.deepEqual(await holdup(), at('slow', line));
+          await a.eval('monitor = Process.monitor(:action); :sys.resume(:gate); receive do: ({:DOWN, ^monitor, _, _, _} -> :ok)');
+          assert.equal(await holdup(), null);
+        }
+        await a.eval('Agent.start(fn -> nil end, name: :gate)');
+        for (const [child, line] of [
+          ['{Shop.Slow, :in_init}', 5],
+          [nested('{Shop.Slow, :in_init}'), 5],
+          ['{Shop.Slow, :in_tail_call}', 4],
+        ] as const) {
+          await setChildren(`${poller}, ${child}`);
+          await assertHeldUp('Application.start(:shop)', line);
+          await a.eval('Application.stop(:shop)');
+        }
+        const dynamic = '{DynamicSupervisor, strategy: :one_for_one, name: Shop.Dynamic}';
+        for (const [children, more] of [
+          [`${dynamic}, ${nested('{Shop.Slow, :in_terminate}')}`, poller],
+          [dynamic, '{Shop.Slow, :in_terminate}'],
+        ] as const) {
+          await setChildren(children);
+          await a.eval(`:ok = Application.start(:shop); {:ok, _} = DynamicSupervisor.start_child(Shop.Dynamic, ${more})`);
+          await assertHeldUp('Application.stop(:shop)', 8);
+        }
       });
 
       await t.test('a long boot error is truncated without losing its end', async () => {

@@ -64,12 +64,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   });
 
   test('reports a shutdown that hangs', async () => {
-    await drill(
-      shop(['peers'], 'Handoff'),
-      'rolling',
-      [`drill-stop-hangs ${locationOfText('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
-      ...twoNodes,
-    );
+    await drill(shop(['peers'], 'Handoff'), 'rolling', [`drill-stop-hangs ${locationOfText('peers', ':taken_over')}`], ...twoNodes);
   });
 
   test('correct designs keep their state in the meet and rolling scenarios', async () => {

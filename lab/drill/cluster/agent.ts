@@ -75,6 +75,8 @@ export const prepare = request<{ program: DrillProgram; labels: ReadonlyMap<stri
  * elements are omitted if its digest is in `known`.
  */
 export const look = request<{ observe: boolean; patient?: boolean; known?: readonly string[] }, AgentLook>('Netsplit.Drill', 'look');
+/** Returns the line of the user's code that holds up the application's start or stop, if any does. */
+export const locateHoldup = request<NoArgument, Place | null>('Netsplit.Drill.Holdup', 'location');
 /** Runs the setup expression in a process that stays alive. Returns its variables, encoded for `bind` on every node. */
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');

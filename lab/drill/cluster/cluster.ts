@@ -7,7 +7,7 @@ import { hasBootStalled } from '../../nodes/boot-stall';
 import { discoveryStarted, type LabNode, start, startTimeoutMs } from '../../nodes/node';
 import { type NoArgument, request } from '../../nodes/protocol';
 import type { LinkState } from '../../nodes/relay';
-import { look, reportEvent, shiftClock } from './agent';
+import { locateHoldup, reportEvent, shiftClock } from './agent';
 import { Discovery, joinPeers } from './discovery';
 import { applicationMembers, type ExitCause, ignoreNodeExit, isAlive, type Member } from './member';
 import { Recorder } from './recorder';
@@ -19,7 +19,7 @@ const permanentApplications = request<NoArgument, readonly string[]>('Netsplit.N
 
 /** Kubernetes' default grace period. */
 const stopTimeoutMs = 30_000;
-const hungStopLookTimeoutMs = 2500;
+const holdupTimeoutMs = 2500;
 
 export interface ClusterOptions {
   /** The Erlang node name of each label that may be used. */
@@ -145,11 +145,8 @@ export class Cluster extends Recorder {
     if (!isAlive(member)) return;
     this.#set(member, 'stopping');
     const timer = setTimeout(async () => {
-      const seen = await member.node.call(look, { observe: false }, hungStopLookTimeoutMs).catch(() => undefined);
+      const place = await member.node.call(locateHoldup, {}, holdupTimeoutMs).catch(() => null);
       if (member.state !== 'stopping') return;
-      // A supervisor stops its children in the reverse order of their start, so the newest process that is left holds up the others.
-      const left = Object.entries(seen?.processes ?? {}).sort(([a], [b]) => b.localeCompare(a, 'en', { numeric: true }));
-      const [place] = left.flatMap(([, process]) => process.waits?.place ?? process.place ?? []);
       const reason = `it did not stop within ${stopTimeoutMs / 1000} s of SIGTERM`;
       this.#set(member, 'stop-hung', { reason, ...(place && { place }) });
       member.node.vm.signal('SIGKILL');

@@ -4,7 +4,7 @@ import { bootingTimeoutMs } from '../../nodes/boot-stall';
 import { isPortTaken, missingNodesError, missingVariableAdvice, startError, startTimeoutError } from '../../nodes/explain';
 import { listUnknownNodes, startTimeoutMs } from '../../nodes/node';
 import { AgentCrash, AgentError, TimeoutError } from '../../nodes/vm';
-import { look } from './agent';
+import { locateHoldup } from './agent';
 import type { ExitCause, Member } from './member';
 
 /** Throws if the application on one of these nodes has tried to reach a node that is not among `names`. */
@@ -35,9 +35,6 @@ export async function explainFailedBoot(
   if (isInput) throw member.bootError;
   if (!isHung)
     return { state: 'boot-failed', cause: member.exit ?? { reason: failure instanceof AgentError ? failure.message : 'its VM ended' } };
-  const seen = await node.call(look, { observe: false }, bootingTimeoutMs).catch(() => undefined);
-  const place = Object.values(seen?.processes ?? {})
-    .reverse()
-    .find(({ waits }) => waits?.place)?.waits?.place;
+  const place = await node.call(locateHoldup, {}, bootingTimeoutMs).catch(() => null);
   return { state: 'boot-hung', cause: { reason: `it did not start within ${startTimeoutMs / 1000} s`, ...(place && { place }) } };
 }
