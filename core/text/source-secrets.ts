@@ -11,9 +11,14 @@ const namePattern = new RegExp(
 const harmlessName = /^_key$|[_-](?:name|url|uri|path|file|type|ref|id|header|endpoint|env|ttl|field)$/i;
 const isHarmlessName = (name: string): boolean => name !== '_KEY' && harmlessName.test(name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'));
 
+/** What follows the name in a pair of `name:` and `value:`, on two lines or on one. */
+const valueKey = String.raw`(?:\r?\n[ \t]{0,40}|(?<=name: {1,8}["']?[\w.-]{1,80}["']?), {0,8})value:`;
+
 /** Each of these patterns starts at the end of a name, and captures a value. */
-const quoted =
-  /["']?[ \t]{0,8}(?:=>|[=:]|\n[ \t]{0,40}value:)\s{0,40}(?:~[a-z])?(?:"([^\s"](?:[^"\\\n]|\\.){0,4096})"|'([^\s'][^'\n]{0,4096})')/dy;
+const quoted = new RegExp(
+  String.raw`["']?[ \t]{0,8}(?:=>|[=:]|${valueKey})\s{0,40}(?:~[a-z])?(?:"([^\s"](?:[^"\\\n]|\\.){0,4096})"|'([^\s'][^'\n]{0,4096})')`,
+  'dy',
+);
 /** The first line of a heredoc, a sigil that has no quotes, and the value of a module attribute. */
 const heredoc = /["']?[ \t]{0,8}(?:=>|[=:])?\s{0,40}(?:~[a-z])?"""\s+([^\s"]{8,4096})[ \t]*\r?\n/diy;
 const sigil = /["']?[ \t]{0,8}(?:=>|[=:])?\s{0,40}~[sc](?:\(([^)\n]{1,4096})|\|([^|\n]{1,4096})|\{([^}\n]{1,4096})|\[([^\]\n]{1,4096}))/diy;
@@ -33,14 +38,14 @@ const assigned = new RegExp(`(?==)${unquoted.source}`, 'dy');
 /** A plain scalar of YAML, which may have spaces, and the first line of a block scalar. */
 const yamlValueUpTo = (end: string): RegExp =>
   new RegExp(
-    String.raw`["']?(?::[ \t]{1,8}|(?<=- {1,8}[\w.-]{1,80})=|\r?\n[ \t]{0,40}value: {1,8})(?:[|>][+-]?\r?\n[ \t]{1,40})?([^\s"'\x60$<{([|>!*&~#](?:(?!${end}).){0,4096})(?<!\s)`,
+    String.raw`["']?(?::[ \t]{1,8}|(?<=- {1,8}[\w.-]{1,80})=|${valueKey} {1,8})(?:[|>][+-]?\r?\n[ \t]{1,40})?([^\s"'\x60$<{([|>!*&~#](?:(?!${end}).){0,4096})(?<!\s)`,
     'dy',
   );
 /** A comma or a bracket ends a value only inside `{…}` or `[…]`. Those may span lines, so a key that starts its line is read both ways. */
 const yamlFlowValue = yamlValueUpTo(String.raw`\s#|,\s|\s?[}\]](?:[\s,}\]]|$)`);
 const yamlBlockValue = yamlValueUpTo(String.raw`\s#`);
 /** The text before a secret's word in a key of YAML, or in an item such as `- NAME=value`. */
-const yamlKeyStart = /(?:^|[\n{,])[ \t]*(?:- +(?:name: +)?)?["']?[\w.-]*$/;
+const yamlKeyStart = /(?:^|[\n{,])[ \t]*(?:- +)?(?:name: +)?["']?[\w.-]*$/;
 /** Helm's name for a reference to a Secret, and a permission of a GitHub workflow. */
 const yamlReference = /(?:existing\w*|pull_?|\bid-)$/i;
 
@@ -50,16 +55,30 @@ const restOfStatement = /.{0,4096}(?:(?<=\|\||,|=)\r?\n.{0,4096})?/y;
 
 /** The password of a URL, a key with a known prefix, and a private key. */
 const byForm = new RegExp(
-  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
+  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024}(?:@[^\s"'@/?,]{1,256}){0,4})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
   'dg',
 );
 
 const looksLikeKey = (value: string): boolean =>
   /^[^\s./][^\s.]*$/.test(value) && (/\d/.test(value) ? /[a-z]/i.test(value) : /^(?=.*[a-z])(?=.*[A-Z]).{20}/.test(value));
 
-/** An interpolation, the name of a variable, a path, or a switch. */
-const notLiteral =
-  /[#$]\{|\{\{|<%|^\$|^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$|^\.{0,2}\/[a-z_.]+\/|^(?:true|false|null|nil|none|yes|no|on|off|\d{1,6})$/;
+/** An interpolation, a path, or a switch. */
+const notLiteral = /[#$]\{|\{\{|<%|^\.{0,2}\/[a-z_.]+\/|^(?:true|false|null|nil|none|yes|no|on|off|\d{1,6})$/;
+const variableName = /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/;
+
+const isElixir = (path: string): boolean => /\.(?:exs?|[hl]eex)$/.test(path);
+
+/**
+ * Whether a value only refers to a secret. Elixir names a variable in a string, and may hold a line for a shell. Other files need a `$`,
+ * except where they name a stored secret, as in `secret: RELEASE_COOKIE`.
+ */
+function isReference(text: string, path: string, { start, end }: Range, name = ''): boolean {
+  const value = text.slice(start, end);
+  if (notLiteral.test(value)) return true;
+  if (!isElixir(path)) return value.startsWith('$') || (/^secrets?$/i.test(name) && variableName.test(value));
+  const isAtom = /:"?$/.test(text.slice(Math.max(0, start - 2), start));
+  return /^\$(?:\(|[A-Z_][A-Z\d_]*\b)/.test(value) || (!isAtom && variableName.test(value));
+}
 
 function capturedBy(match: RegExpExecArray | null, offset = 0): readonly Range[] {
   const [start, end] = match?.indices?.slice(1).find(Boolean) ?? [];
@@ -72,7 +91,7 @@ function unquotedPatterns(name: string, before: string, path: string): readonly 
   const isSetting = endsInSecretWord.test(name.replace(/(?<=[a-z])(?=Key|Base)|-/g, '_')) && !yamlReference.test(before);
   const yamlValues = /[{[,]/.test(before.slice(before.lastIndexOf('\n') + 1)) ? [yamlFlowValue] : [yamlFlowValue, yamlBlockValue];
   return [
-    ...(isVariable ? [unquoted] : isSetting && !/\.(?:exs?|[hl]eex)$/.test(path) ? [assigned] : []),
+    ...(isVariable ? [unquoted] : isSetting && !isElixir(path) ? [assigned] : []),
     ...(isSetting && /\.ya?ml(?:\.\w+)?$/i.test(path) && yamlKeyStart.test(before) ? yamlValues : []),
   ];
 }
@@ -100,10 +119,10 @@ function valuesAfter(text: string, path: string, name: string, start: number): r
 /** The ranges may overlap. */
 function secretRangesIn(text: string, path: string): readonly Range[] {
   const named = [...text.matchAll(namePattern)].flatMap(({ 0: name, index }) =>
-    isHarmlessName(name) ? [] : valuesAfter(text, path, name, index),
+    isHarmlessName(name) ? [] : valuesAfter(text, path, name, index).filter((range) => !isReference(text, path, range, name)),
   );
   const formed = [...text.matchAll(byForm)].flatMap((match) => capturedBy(match));
-  return [...named, ...formed].filter(({ start, end }) => !notLiteral.test(text.slice(start, end)));
+  return [...named, ...formed.filter((range) => !isReference(text, path, range))];
 }
 
 /** Returns each secret as it is written in the file at `path`. One of several lines is returned line by line. */

@@ -126,3 +126,34 @@ test('an assignment in quotes is hidden to its end', () => {
     assertHides('correct horse', path, ['- "SMTP_PASSWORD=§"', "['RELEASE_COOKIE=§', 'A=b c']", 'run -e "token=§ PORT=4000" shop']);
   for (const line of ['"TOKEN=" <> token <> " x"', '"TOKEN=#{token} x"', '"TOKEN=$TOKEN bin/shop"']) assert.equal(hidden(line), line);
 });
+
+test('the value of a pair of name and value is hidden in each layout', () => {
+  for (const value of [secret, 'monster'])
+    assertHides(value, 'k8s/app.yaml', [
+      '- name: RELEASE_COOKIE\n  value: "§"\n',
+      '- name: RELEASE_COOKIE\r\n  value: "§"\r\n',
+      "- name: RELEASE_COOKIE\r\n  value: '§'\r\n",
+      '- { name: RELEASE_COOKIE, value: "§" }',
+      '- { name: "RELEASE_COOKIE", value: § }',
+    ]);
+  for (const line of ['put(token, value: "draft")', '%{name: "TOKEN", value: token}']) assert.equal(hidden(line), line);
+});
+
+test('a secret that looks like a variable is hidden where none can stand', () => {
+  assertHides('MY_SECRET_COOKIE', 'rel/vm.args.eex', ['-setcookie §']);
+  assertHides('MY_SECRET_COOKIE', 'rel/env.sh.eex', ['export RELEASE_COOKIE=§', 'export RELEASE_COOKIE="§"']);
+  assertHides('MY_SECRET_COOKIE', 'a.ex', ['Node.set_cookie(:§)', 'cookie: :"§"']);
+  assertHides('$ecret123', 'a.ex', ['password: "§"']);
+  for (const [line, path] of [
+    ['password: "SMTP_PASSWORD"', 'a.ex'],
+    ['password: "$SMTP_PASSWORD"', 'a.ex'],
+    ['export RELEASE_COOKIE="$cookie"', 'rel/env.sh.eex'],
+    ['secret: RELEASE_COOKIE', 'service.yaml'],
+    ['gcloud secrets versions access --secret RELEASE_COOKIE', 'deploy.sh'],
+  ] as const)
+    assert.equal(hidden(line, path), line);
+});
+
+test('the password of a URL is hidden up to the host', () => {
+  assertHides('p@ss1', 'a.ex', ['"ecto://shop:§@db/shop"', '"smtp://shop:§@mail?from=a@example.com"']);
+});
