@@ -59,8 +59,9 @@ const files = {
     def start_link(mode), do: GenServer.start_link(__MODULE__, mode)
     def init(:in_init), do: {:ok, Agent.get(:gate, & &1, :infinity)}
     def init(:in_tail_call), do: Agent.get(:gate, &{:ok, &1}, :infinity)
-    def init(:in_terminate), do: {:ok, Process.flag(:trap_exit, true) || :in_terminate}
-    def terminate(_, mode), do: mode && [Agent.get(:gate, & &1, :infinity)]
+    def init(mode), do: {:ok, Process.flag(:trap_exit, true) || mode}
+    def terminate(_, :stops_helper), do: [GenServer.stop(hd(for mode <- [:in_terminate, :idle], do: elem(start_link(mode), 1)))]
+    def terminate(_, mode), do: mode == :in_terminate && [Agent.get(:gate, & &1, :infinity)]
     def poll, do: [GenServer.call(spawn_link(Process, :sleep, [:infinity]), :poll, :infinity)]
   end`,
   'lib/shop.ex': `defmodule Shop do
@@ -513,13 +514,14 @@ describe('the agent of a drill', { concurrency: true }, () => {
           await a.eval('Application.stop(:shop)');
         }
         const dynamic = '{DynamicSupervisor, strategy: :one_for_one, name: Shop.Dynamic}';
-        for (const [children, more] of [
-          [`${dynamic}, ${nested('{Shop.Slow, :in_terminate}')}`, poller],
-          [dynamic, '{Shop.Slow, :in_terminate}'],
+        for (const [children, more, line] of [
+          [`${dynamic}, ${nested('{Shop.Slow, :in_terminate}')}`, poller, 9],
+          [dynamic, '{Shop.Slow, :in_terminate}', 9],
+          [dynamic, '{Shop.Slow, :stops_helper}', 8],
         ] as const) {
           await setChildren(children);
           await a.eval(`:ok = Application.start(:shop); {:ok, _} = DynamicSupervisor.start_child(Shop.Dynamic, ${more})`);
-          await assertHeldUp('Application.stop(:shop)', 8);
+          await assertHeldUp('Application.stop(:shop)', line);
         }
       });
 

@@ -8,6 +8,7 @@ defmodule Netsplit.Drill.Holdup do
 
   # Where `:supervisor`, `DynamicSupervisor` and its copies wait for the children that they monitor.
   @stopping_functions [:shutdown, :wait_dynamic_children, :wait_children]
+  @starting_functions [:sync_start, :sync_start_link, :sync_start_monitor, :sync_wait]
 
   @spec location(map) :: Places.place() | nil
   def location(_) do
@@ -42,10 +43,14 @@ defmodule Netsplit.Drill.Holdup do
   defp awaited_children(pid) do
     cond do
       stopping?(pid) -> monitored(pid)
-      match?({:proc_lib, _, _}, info(pid, :current_function)) -> newest_child(pid)
+      starting_child?(pid) -> newest_child(pid)
       true -> []
     end
   end
+
+  defp starting_child?(pid),
+    do:
+      match?({:proc_lib, name, _} when name in @starting_functions, info(pid, :current_function))
 
   defp monitored(pid) do
     for {:process, child} when node(child) == node() <- info(pid, :monitors) || [], do: child
