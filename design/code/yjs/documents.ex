@@ -59,8 +59,9 @@ defmodule MyApp.Thing do
   @impl true
   def update_v1(state, update, id, doc) do
     {:ok, data} = if state == :saved, do: {:ok, update}, else: Yex.encode_state_as_update(doc)
+    next = if save(id, data) == :ok, do: :saved, else: spawn(fn -> retry(id, data) end)
     if is_pid(state), do: send(state, :replaced)
-    if save(id, data) == :ok, do: :saved, else: spawn(fn -> retry(id, data) end)
+    next
   end
 
   # Not linked: it must go on if the document closes during the outage.

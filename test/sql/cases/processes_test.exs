@@ -151,4 +151,20 @@ defmodule ProcessesTest do
 
     assert eventually(fn -> List.first(sql(~s|SELECT data FROM "union"|)) end) == ["ab"]
   end
+
+  @tag recipe: :union
+  test "documents: a process that is killed during a save leaves the earlier retry running" do
+    alias MyApp.Union, as: Documents
+    {:ok, doc} = Documents.open(3)
+    state = during(:read_only, fn -> Documents.update_v1(:saved, "a", "3", doc) end)
+
+    Repo.transaction(fn ->
+      sql(~s|LOCK TABLE "union"|)
+      editor = spawn(fn -> Documents.update_v1(state, "b", "3", doc) end)
+      eventually(fn -> sql("SELECT 1 FROM pg_locks WHERE NOT granted") != [] end)
+      Process.exit(editor, :kill)
+    end)
+
+    assert eventually(fn -> ["a"] in sql(~s|SELECT data FROM "union"|) end)
+  end
 end
