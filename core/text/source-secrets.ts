@@ -55,29 +55,32 @@ const restOfStatement = /.{0,4096}(?:(?<=\|\||,|=)\r?\n.{0,4096})?/y;
 
 /** The password of a URL, a key with a known prefix, and a private key. */
 const byForm = new RegExp(
-  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024}(?:@[^\s"'@/?,]{1,256}){0,4})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
+  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024}(?:@[^\s"'@/?,{<]{1,256}){0,4})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
   'dg',
 );
 
+const variableName = /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/;
+
 const looksLikeKey = (value: string): boolean =>
-  /^[^\s./][^\s.]*$/.test(value) && (/\d/.test(value) ? /[a-z]/i.test(value) : /^(?=.*[a-z])(?=.*[A-Z]).{20}/.test(value));
+  !variableName.test(value) &&
+  /^[^\s./][^\s.]*$/.test(value) &&
+  (/\d/.test(value) ? /[a-z]/i.test(value) : /^(?=.*[a-z])(?=.*[A-Z]).{20}/.test(value));
 
 /** An interpolation, a path, or a switch. */
 const notLiteral = /[#$]\{|\{\{|<%|^\.{0,2}\/[a-z_.]+\/|^(?:true|false|null|nil|none|yes|no|on|off|\d{1,6})$/;
-const variableName = /^[A-Z][A-Z\d]*(?:_[A-Z\d]+)+$/;
 
 const isElixir = (path: string): boolean => /\.(?:exs?|[hl]eex)$/.test(path);
 
 /**
- * Whether a value only refers to a secret. Elixir names a variable in a string, and may hold a line for a shell. Other files need a `$`,
- * except where they name a stored secret, as in `secret: RELEASE_COOKIE`.
+ * Whether a value only refers to a secret. Elixir names a variable in a string, and may hold SQL or a line for a shell. Other files need a
+ * `$`, except where they name a stored secret, as in `secret: RELEASE_COOKIE`.
  */
 function isReference(text: string, path: string, { start, end }: Range, name = ''): boolean {
   const value = text.slice(start, end);
   if (notLiteral.test(value)) return true;
-  if (!isElixir(path)) return value.startsWith('$') || (/^secrets?$/i.test(name) && variableName.test(value));
+  if (!isElixir(path)) return value.startsWith('$') || (/^secret(?:s?|\w*key)$/i.test(name) && variableName.test(value));
   const isAtom = /:"?$/.test(text.slice(Math.max(0, start - 2), start));
-  return /^\$(?:\(|[A-Z_][A-Z\d_]*\b)/.test(value) || (!isAtom && variableName.test(value));
+  return /^\$(?:\(|[A-Z_][A-Z\d_]*\b|\d+(?![\w$]))/.test(value) || (!isAtom && variableName.test(value));
 }
 
 function capturedBy(match: RegExpExecArray | null, offset = 0): readonly Range[] {

@@ -148,6 +148,10 @@ test('a secret that looks like a variable is hidden where none can stand', () =>
     ['password: "SMTP_PASSWORD"', 'a.ex'],
     ['password: "$SMTP_PASSWORD"', 'a.ex'],
     ['export RELEASE_COOKIE="$cookie"', 'rel/env.sh.eex'],
+    ['fragment("token=$1")', 'a.ex'],
+    ['export RELEASE_COOKIE S3_BUCKET', 'rel/env.sh.eex'],
+    ['- secretKey: RELEASE_COOKIE', 'external-secret.yaml'],
+    ['existingSecretPasswordKey: "DB_PASSWORD"', 'values.yaml'],
     ['secret: RELEASE_COOKIE', 'service.yaml'],
     ['gcloud secrets versions access --secret RELEASE_COOKIE', 'deploy.sh'],
   ] as const)
@@ -156,4 +160,5 @@ test('a secret that looks like a variable is hidden where none can stand', () =>
 
 test('the password of a URL is hidden up to the host', () => {
   assertHides('p@ss1', 'a.ex', ['"ecto://shop:§@db/shop"', '"smtp://shop:§@mail?from=a@example.com"']);
+  assertHides('realpass1', 'a.ex', ['"ecto://shop:§@#{@host}/shop"', '"ecto://shop:§@<%=@host%>/shop"']);
 });
