@@ -178,7 +178,7 @@ defmodule MyApp.Thing.Machine do
       request = {logged_id(id, draft), command, System.os_time(:millisecond)}
       {outcome, next} = decide(request, draft)
       entry = {:tried, draft.last, position, request, outcome}
-      {:reply, :ok, %{next | last: position}, log, [{:append, entry, {:notify, 0, caller}}]}
+      {:reply, :ok, %{next | last: position}, log, [{append(), entry, {:notify, 0, caller}}]}
     end
   end
 
@@ -194,6 +194,10 @@ defmodule MyApp.Thing.Machine do
 
     {:no_reply, if(role == :leader, do: draft), log}
   end
+
+  # `:ra` 3.3 drops an `:append` from `handle_aux/6`, and before 2.16 it has no `:try_append`.
+  @spec append() :: :append | :try_append
+  defp append, do: if(Application.spec(:ra, :vsn) >= ~c"3", do: :try_append, else: :append)
 
   # A command that raised is logged as `:unchanged`, which every member remembers under its id. An
   # entry with `:raised`, from an older leader, must still replay without a trace.

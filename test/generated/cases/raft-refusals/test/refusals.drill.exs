@@ -71,7 +71,9 @@ end
 
 def load(name) do
   Code.put_compiler_option(:ignore_module_conflict, true)
-  length(Code.compile_file(Application.app_dir(:shop, "priv/c6be240/#{name}.exs")))
+  source = File.read!(Application.app_dir(:shop, "priv/c6be240/#{name}.exs"))
+  # That release cannot log a command on `:ra` 3.3. Both effects write the same entry.
+  length(Code.compile_string(String.replace(source, "{:append, ", "{:try_append, ")))
 end
 
 def machine_version, do: :ra_counters.overview({:my_cluster, node()}).effective_machine_version
