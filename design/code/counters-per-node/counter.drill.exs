@@ -11,8 +11,8 @@ drill "each count is in the total of every node, once, after a cut" do
   end
 
   observe do
-    keys = Enum.uniq(:ets.match(Thing, {{:"$1", :_}, :_}))
-    for [key] <- keys, _count <- 1..Thing.total(key)//1, do: key
+    keys = for row <- :ets.tab2list(Thing), uniq: true, do: elem(elem(row, 0), 0)
+    for key <- keys, _count <- 1..Thing.total(key)//1, do: key
   end
 end
 
