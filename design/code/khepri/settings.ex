@@ -86,13 +86,19 @@ defmodule MyApp.Thing do
     do: commit(&:khepri_tx.put/2, [[:thing, key], :khepri_payload.data(value)])
 
   defp commit(function, args) do
-    options = %{timeout: @timeout}
-
     within(@timeout, fn ->
-      with :ok <- if(alone?(), do: :ok, else: joined()),
-           {:ok, result} <- :khepri.transaction(:khepri, function, args, :rw, options),
-           do: result
+      with :ok <- if(alone?(), do: :ok, else: joined()), do: transaction(function, args)
     end)
+  end
+
+  # Up to 0.19, Khepri wraps the result in `{:ok, _}`. Since 0.20, it raises its own errors.
+  @spec transaction(function, list) :: term
+  defp transaction(function, args) do
+    result = :khepri.transaction(:khepri, function, args, :rw, %{timeout: @timeout})
+    wrapped? = Version.match?("#{Application.spec(:khepri, :vsn)}", "< 0.20.0")
+    with {:ok, inner} when wrapped? <- result, do: inner
+  catch
+    :error, {:khepri, :tx_submission_error, %{reason: error}} -> error
   end
 
   defp joined do
