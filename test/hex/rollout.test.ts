@@ -163,6 +163,7 @@ end
   const disks = temporaryDirectory();
   const env = { RA_DATA_DIR: `${disks}/ra`, MNESIA_DIR: `${disks}/mnesia`, CLUSTER_NODES: 'nonode@nohost' };
   assert.match(boot('shop', 'Shop.StartupProbe.check!()', env), /booted: :ok/);
-  assert.match(boot('shop', '{:mnesia.stop(), Shop.StartupProbe.check!()}', env), /check_mnesia!/);
+  // `Heal` would start Mnesia again while the probe waits for Raft's election.
+  assert.match(boot('shop', '{:sys.suspend(Shop.MnesiaStore.Heal), :mnesia.stop(), Shop.StartupProbe.check!()}', env), /check_mnesia!/);
   assert.match(boot('shop', '{:ra.stop_server(:default, {:ra_store, node()}), Shop.StartupProbe.check!()}', env), /check_raft!/);
 });
