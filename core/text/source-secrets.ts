@@ -55,7 +55,7 @@ const restOfStatement = /.{0,4096}(?:(?<=\|\||,|=)\r?\n.{0,4096})?/y;
 
 /** The password of a URL, a key with a known prefix, and a private key. */
 const byForm = new RegExp(
-  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024}(?:@[^\s"'@/?,{<]{1,256}){0,4})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
+  String.raw`://[^\s"'@/:]{0,256}:([^\s"'@/]{1,1024}(?:@(?:(?![#$]\{|\{\{|<%)[^\s"'@/?,]){1,256}){0,4})@|(${keyForm})|PRIVATE KEY-----\s+([\w+/=\s]{16,16384})`,
   'dg',
 );
 
@@ -78,7 +78,8 @@ const isElixir = (path: string): boolean => /\.(?:exs?|[hl]eex)$/.test(path);
 function isReference(text: string, path: string, { start, end }: Range, name = ''): boolean {
   const value = text.slice(start, end);
   if (notLiteral.test(value)) return true;
-  if (!isElixir(path)) return value.startsWith('$') || (/^secret(?:s?|\w*key)$/i.test(name) && variableName.test(value));
+  if (!isElixir(path))
+    return value.startsWith('$') || (/^(?:[sS]ecret(?:s?|[A-Za-z]*Key)|SECRETS?)$/.test(name) && variableName.test(value));
   const isAtom = /:"?$/.test(text.slice(Math.max(0, start - 2), start));
   return /^\$(?:\(|[A-Z_][A-Z\d_]*\b|\d+(?![\w$]))/.test(value) || (!isAtom && variableName.test(value));
 }

@@ -143,6 +143,7 @@ test('a secret that looks like a variable is hidden where none can stand', () =>
   assertHides('MY_SECRET_COOKIE', 'rel/vm.args.eex', ['-setcookie §']);
   assertHides('MY_SECRET_COOKIE', 'rel/env.sh.eex', ['export RELEASE_COOKIE=§', 'export RELEASE_COOKIE="§"']);
   assertHides('MY_SECRET_COOKIE', 'a.ex', ['Node.set_cookie(:§)', 'cookie: :"§"']);
+  assertHides('MY_PROD_KEY_2024', '.env', ['SECRET_KEY=§']);
   assertHides('$ecret123', 'a.ex', ['password: "§"']);
   for (const [line, path] of [
     ['password: "SMTP_PASSWORD"', 'a.ex'],
@@ -160,5 +161,6 @@ test('a secret that looks like a variable is hidden where none can stand', () =>
 
 test('the password of a URL is hidden up to the host', () => {
   assertHides('p@ss1', 'a.ex', ['"ecto://shop:§@db/shop"', '"smtp://shop:§@mail?from=a@example.com"']);
+  assertHides('p@ss{word1', 'a.ex', ['"ecto://shop:§@db/shop"']);
   assertHides('realpass1', 'a.ex', ['"ecto://shop:§@#{@host}/shop"', '"ecto://shop:§@<%=@host%>/shop"']);
 });
