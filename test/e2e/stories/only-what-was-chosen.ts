@@ -89,9 +89,14 @@ step('one project’s decision replaces that of another only after asking', asyn
     await workbench.run('View: Close All Editors');
     await workbench.open(file);
     await workbench.run('Netsplit: CAP Design Wizard');
+    const rows = workbench.page.locator('.quick-input-list .monaco-list-row');
+    const unfiltered = rows.filter({ hasText: 'Stock, seats, quotas' });
+    await unfiltered.waitFor();
     await workbench.page.getByPlaceholder('For example: inventory').fill('Idempotency');
-    await workbench.page
-      .locator('.quick-input-list .monaco-list-row', { hasText: /dempoten/ })
+    // Until the extension has filtered the list, the last match in view is the saved decision.
+    await unfiltered.waitFor({ state: 'hidden' });
+    await rows
+      .filter({ hasText: /dempoten/ })
       .last()
       .click();
     await shown().getByRole('button', { name: 'Save the decision' }).click();
