@@ -46,7 +46,9 @@ step('the status bar says that a file is not fully checked, whichever editor is 
   await workbench.picture('not fully checked');
   await sign.click();
   await workbench.pick('lib/open.ex');
+  await workbench.page.locator('.monaco-editor.focused[data-uri$="/open.ex"]').waitFor();
   await workbench.page.keyboard.press('Control+s');
+  await workbench.page.locator('.tab.dirty', { hasText: 'open.ex' }).waitFor({ state: 'hidden' });
   await workbench.open('README.md');
   await sign.waitFor();
   write(folder, { 'lib/open.ex': votes });

@@ -77,7 +77,8 @@ step('after an undo of the fix, Fixed is marked as out of date', async () => {
   assert.equal(await latest.getByText('This page shows an earlier run').count(), 0);
   await workbench.page.getByRole('tab', { name: /^room\.ex/ }).click();
   await workbench.page.keyboard.press('Control+z');
-  await latest.getByText('cluster_registry.ex was deleted since').waitFor();
+  // The undo changes two files, and the page names the one that it hears of first.
+  await latest.getByText(/cluster_registry\.ex was deleted since|room\.ex has changed since/).waitFor();
   await latest.getByRole('button', { name: 'Verify again' }).waitFor();
   assert.equal(await latest.locator('.good').count(), 0);
   await workbench.page.locator('.tab.dirty').waitFor({ state: 'hidden' });
