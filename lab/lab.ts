@@ -19,10 +19,9 @@ import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence, type FenceOptions } from './nodes/fence';
 import { discoveryStarted, LabNode, prepareVm, setPeersRequest } from './nodes/node';
-import { watchUncopiedPaths } from './nodes/notices';
 import { describeFence, type FenceFlags, permissionsOf } from './nodes/permissions';
 import { buildPrevious, type PreviousOptions, type PreviousVersion } from './nodes/previous/previous';
-import { buildProject, type Compilations, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
+import { buildProject, type Compilations, findProjectRoot, mixEnvOf, type Project, resume, startMix } from './nodes/project';
 import { event, request } from './nodes/protocol';
 import { type Progress, Run } from './nodes/run';
 import { findToolchain } from './nodes/toolchain';
@@ -457,9 +456,8 @@ export class Lab {
   }: MixTestOptions): Promise<{ status: number | null; output: string }> {
     const { project, run } = this;
     const waiting = await project.takeMix();
-    const vm = waiting ?? run.startVm('mix test', mixCommand(run, project, ['netsplit.test']));
-    if (waiting) waiting.call(resume, {}).catch(() => {});
-    else watchUncopiedPaths(run, project.root, vm);
+    const vm = waiting ?? startMix(run, project, 'mix test', ['netsplit.test']);
+    waiting?.call(resume, {}).catch(() => {});
     const prepare = async () => {
       const applications = project.applications.map(({ name }) => name);
       await vm.call(isolateNodeRequest, { applications, root: project.compiledIn, cache: project.cache });

@@ -6,10 +6,11 @@ import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { capitalize } from '../../core/text/words';
 import { allowFlagOf, type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
+import type { Command } from './child';
 import { remove } from './directories';
 import type { Permissions } from './permissions';
 import type { Project } from './project';
-import { event, request } from './protocol';
+import { encodeTerm, event, request } from './protocol';
 import { type Run, ServerReached } from './run';
 import type { Vm } from './vm';
 import type { WorkingCopy } from './working-copy';
@@ -21,8 +22,6 @@ type BootAccessCounts = ReadonlyMap<string, number>;
 
 interface Settings extends Permissions {
   readonly writable: readonly string[];
-  /** The VM's `TMPDIR`. */
-  readonly temporary: string;
   /** Where the VM lists the sockets on which it listens. */
   readonly listeners: string;
   readonly isMachineOpen: boolean;
@@ -45,7 +44,8 @@ export interface FenceOptions {
 /** `isBoot` means that no call was running. */
 export type MetAccess = BlockedAccess & { readonly isBoot: boolean };
 
-const install = request<Settings, null>('Netsplit.Fence', 'install');
+/** `temporary` is the VM's `TMPDIR`. */
+const install = request<Settings & { readonly temporary: string }, null>('Netsplit.Fence', 'install');
 /** `needs` are the accesses that later boots may repeat: `null` while the fence is still open. */
 const restrict = request<{ needs: BootAccessCounts | null; passed: readonly string[]; isMadeUp: boolean }, null>(
   'Netsplit.Fence.Strict',
@@ -54,6 +54,7 @@ const restrict = request<{ needs: BootAccessCounts | null; passed: readonly stri
 const close = request<{ needs: BootAccessCounts }, null>('Netsplit.Fence.Strict', 'close');
 const bootAccessEvent = event<{ target: string; count: number }>('fence_needed');
 const accessAllowedEvent = event<string>('fence_passed');
+const loweredEvent = event<null>('fence_lowered');
 const serverReachedEvent = event<string>('server_reached');
 const accessBlockedEvent = event<MetAccess & { harmless?: keyof typeof harmlessReasons }>('fence_met');
 
@@ -96,8 +97,40 @@ export class Fence {
 
   /** Installs the default fence in a VM. Call it before the VM loads the configuration. */
   async enclose(project: Project, label: string, vm: Vm, { tree, temporary }: Pick<WorkingCopy, 'temporary' | 'tree'>): Promise<void> {
+    const settings = this.#settings(project, [tree, project.cache]);
+    this.#watch(label, vm, settings);
+    await vm.call(install, { ...settings, temporary });
+    this.#vms.add(vm);
+  }
+
+  /** Starts a Mix task, which is fenced from its start until it compiles. See `Netsplit.Fence.MixStart`. */
+  startMix(location: Pick<Project, 'layout' | 'mixEnv' | 'toolchain'>, label: string, command: Command): Vm {
+    const settings = this.#settings(location, [location.layout.mirror]);
+    const vm = this.run.startVm(label, { ...command, env: { ...command.env, NETSPLIT_FENCE: encodeTerm(settings).toString('base64') } });
+    vm.on(loweredEvent, this.#watch(label, vm, settings));
+    return vm;
+  }
+
+  #settings({ mixEnv, toolchain }: Pick<Project, 'mixEnv' | 'toolchain'>, writable: readonly string[]): Settings {
     const { run } = this;
-    vm.on(accessBlockedEvent, ({ harmless, ...access }) => {
+    const listeners = mkdtempSync(path.join(run.sharedDirectory('listeners'), 'vm-'));
+    return {
+      writable: [...run.directories, ...writable, toolchain.agent],
+      listeners,
+      ...run.permissions,
+      isMachineOpen: mixEnv === 'test',
+    };
+  }
+
+  /** Reports what is blocked in the VM, until the returned function is called. */
+  #watch(label: string, vm: Vm, { listeners }: Settings): () => void {
+    const { run } = this;
+    vm.on(serverReachedEvent, (host) => run.serverReached.abort(new ServerReached(host)));
+    void vm.exited.then(() => {
+      this.#vms.delete(vm);
+      remove(listeners);
+    });
+    return vm.on(accessBlockedEvent, ({ harmless, ...access }) => {
       if (harmless) return this.note(access, `${blockedAccessText([access])}. ${harmlessReasons[harmless]}`);
       if (allowFlagOf(access)) run.noteBlocked(access);
       else if (access.isBoot) run.notice(`At a boot ${blockedAccessText([access])}.`);
@@ -105,20 +138,6 @@ export class Fence {
         this.blockedAtBoot.push(access);
       this.onMet(label, access);
     });
-    vm.on(serverReachedEvent, (host) => run.serverReached.abort(new ServerReached(host)));
-    const listeners = mkdtempSync(path.join(run.sharedDirectory('listeners'), 'vm-'));
-    void vm.exited.then(() => {
-      this.#vms.delete(vm);
-      remove(listeners);
-    });
-    await vm.call(install, {
-      writable: [...run.directories, tree, project.cache, project.toolchain.agent],
-      temporary,
-      listeners,
-      ...run.permissions,
-      isMachineOpen: project.mixEnv === 'test',
-    });
-    this.#vms.add(vm);
   }
 
   /** Adds the strict fence to an enclosed VM, if this fence is strict. */

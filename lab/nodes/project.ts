@@ -4,10 +4,11 @@ import path from 'node:path';
 import { repositoryOf } from '../../host/paths';
 import { excerpt, LabError } from '../error';
 import type { Aliases } from './aliases';
-import type { Command, Environment } from './child';
+import type { Environment } from './child';
 import { digest, withLock } from './directories';
 import { unicodeFileNames } from './elixir';
 import { fullDiskIn, missingVariableAdvice } from './explain';
+import { Fence } from './fence';
 import { type Layout, layoutEnvOf, layoutOf, toolAndCacheDirectories } from './layout';
 import { type DependencyLocations, Mirror } from './mirror';
 import { reportCopyProblems, watchUncopiedPaths } from './notices';
@@ -135,11 +136,12 @@ export function mixEnvOf(env: Environment, fallback: string): string {
 }
 
 /**
- * Returns the command that runs one of the agent's Mix tasks in the mirror. The process starts in the user's directory, where a version
- * manager selects the project's Elixir.
+ * Starts one of the agent's Mix tasks in the mirror. The process starts in the user's directory, where a version manager selects the
+ * project's Elixir.
  */
-export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: BuildLocation, args: readonly string[]): Command {
-  return {
+export function startMix(run: Run, location: BuildLocation, label: string, args: readonly string[]): Vm {
+  const { root, mixEnv, build, layout, toolchain } = location;
+  const vm = new Fence(run).startMix(location, label, {
     program: 'elixir',
     args: [...unicodeFileNames, '--erl', noBusyWaitFlags, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
     cwd: root,
@@ -151,7 +153,9 @@ export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }:
       MIX_BUILD_PATH: build,
       ERL_CRASH_DUMP_SECONDS: '0',
     },
-  };
+  });
+  watchUncopiedPaths(run, root, vm);
+  return vm;
 }
 
 export async function buildProject(
@@ -246,8 +250,7 @@ function copyProtocols(run: Run, consolidated: string): string {
 }
 
 async function compile(run: Run, location: BuildLocation, mirror: Mirror, flags: readonly string[]): Promise<Compilation> {
-  const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...flags]));
-  watchUncopiedPaths(run, location.root, mix);
+  const mix = startMix(run, location, 'mix', ['netsplit.build', ...flags]);
   const result: Omit<Compilation, 'output'> = {};
   mix.on(sourcesFound, (found) => {
     const needs = mirror.changedSources(found);

@@ -274,3 +274,56 @@ describe('the default fence', () => {
     assert.deepEqual(lab.notices.join().match(/--allow-\w+/g), ['--allow-write', '--allow-write']);
   });
 });
+
+describe('config/config.exs', () => {
+  const projectWith = (config: string) =>
+    writeProject({
+      'mix.exs': mixExs('shop'),
+      'config/config.exs': `import Config\n${config}`,
+      // As a compiler may, this starts programs and needs the proxy.
+      'lib/shop.ex': `defmodule Shop do
+  @built {System.cmd("echo", ["one"]), :os.cmd(~c"echo two"), System.get_env("HTTPS_PROXY")}
+  def built, do: @built
+end`,
+      'test/test_helper.exs': 'ExUnit.start()',
+      'test/shop_test.exs': `defmodule ShopTest do
+  use ExUnit.Case
+
+  test "only the compilation was not fenced" do
+    assert Shop.built() == {{"one\\n", 0}, ~c"two\\n", "http://127.0.0.1:" <> System.get_env("STORE")}
+    assert System.get_env("HTTPS_PROXY") == nil
+    assert_raise ErlangError, fn -> System.cmd("echo", []) end
+  end
+end`,
+    });
+
+  for (const [version, PATH] of [
+    ['the default Elixir', undefined],
+    ['a recent Elixir', recentPath],
+  ] as const)
+    test(`is fenced in the build and in mix test, and compilation is not, on ${version}`, {
+      skip: PATH ? skipRecent : false,
+    }, async (t) => {
+      const { env, effects } = await setUpExternalServices(t, { TMPDIR: temporaryDirectory(), ...(PATH && { PATH }) });
+      const project = projectWith(`File.rm(Path.join(System.get_env("OUTSIDE"), "kept"))
+:gen_tcp.connect(~c"127.0.0.1", String.to_integer(System.get_env("HOOK")), [])
+File.mkdir_p!(Path.join(System.tmp_dir!(), "uploads"))`);
+      const proxy = { HTTPS_PROXY: `http://127.0.0.1:${env.STORE}` };
+      const lab = await openTestLab(project, { env: { ...env, ...proxy }, ignoreHosts: [`127.0.0.1:${env.HOOK}`] });
+      t.after(() => lab.close());
+      const { status, output } = await lab.mixTest({ args: [] });
+      assert.deepEqual([status, effects(), existsSync(path.join(env.OUTSIDE, 'kept'))], [0, [], true], output);
+      assert.ok(lab.notices.join().includes(`--allow-write ${env.OUTSIDE}`), lab.notices.join());
+    });
+
+  test('names the flag for a program that it starts, and then runs it', async () => {
+    const mark = path.join(temporaryDirectory(), 'mark');
+    const project = projectWith(`System.cmd("touch", ["${mark}"])`);
+    const blocked = await netsplit(project, ['race', '--call', 'Shop.built()']);
+    assert.deepEqual([blocked.status, existsSync(mark)], [2, false]);
+    assert.match(blocked.stderr, /tried to run .*touch.* pass --allow-program touch\. .* Try that first/);
+    const lab = await openTestLab(project, { allowPrograms: ['touch'] });
+    await lab.close();
+    assert.ok(existsSync(mark));
+  });
+});

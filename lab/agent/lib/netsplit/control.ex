@@ -7,7 +7,7 @@ defmodule Netsplit.Control do
   and its result is sent with `Netsplit.JSON`.
   """
 
-  alias Netsplit.Fence.{Origin, Programs}
+  alias Netsplit.Fence.{MixStart, Origin, Programs}
 
   @output :netsplit_output
 
@@ -23,6 +23,7 @@ defmodule Netsplit.Control do
   def mix do
     load_agent()
     start()
+    MixStart.enclose()
     Netsplit.Compiler.load()
     Mix.start()
     Mix.CLI.main()

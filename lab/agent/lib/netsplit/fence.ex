@@ -25,24 +25,40 @@ defmodule Netsplit.Fence do
           isMachineOpen: boolean
         }
 
+  @raised :netsplit_fence_raised
+
+  @doc "Raises the fence, also after `lower/0`."
   @spec install(settings) :: nil
   def install(settings) do
     :persistent_term.put(__MODULE__, settings)
-    :ok = :proc_lib.start(__MODULE__, :own_tables, [settings])
+    Disk.start(settings)
+    Listeners.start(settings.listeners)
+
+    unless installed?() do
+      :ok = :proc_lib.start(__MODULE__, :own_tables, [])
+      Programs.install()
+      Gates.install()
+    end
+
+    Hosts.unset_proxies()
     System.put_env("TMPDIR", settings.temporary)
     disable_downloads()
-    Programs.install()
-    Gates.install()
+    :persistent_term.put(@raised, true)
     nil
   end
 
+  @doc "Lets everything through until the next `install/1`."
+  @spec lower() :: :ok
+  def lower, do: :persistent_term.put(@raised, false)
+
+  @spec raised?() :: boolean
+  def raised?, do: :persistent_term.get(@raised, false)
+
   @doc false
-  @spec own_tables(settings) :: no_return
-  def own_tables(settings) do
+  @spec own_tables() :: no_return
+  def own_tables do
     :ets.new(__MODULE__, [:named_table, :public])
     Enum.each([Phase, Strict, Sockets, Hosts], & &1.start())
-    Disk.start(settings)
-    Listeners.start(settings.listeners)
     :proc_lib.init_ack(:ok)
     Process.sleep(:infinity)
   end

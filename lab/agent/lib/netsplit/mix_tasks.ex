@@ -9,6 +9,7 @@ defmodule Mix.Tasks.Netsplit.Build do
   @impl true
   @spec run([String.t()]) :: :ok
   def run(arguments) do
+    Netsplit.Fence.MixStart.lower()
     paths = for {name, Mix.SCM.Path} <- Mix.Project.deps_scms(), do: name
     paths = Map.take(Mix.Project.deps_paths(), paths)
     sources = %{deps: Mix.Project.deps_path(), paths: Enum.sort(Map.values(paths))}
@@ -85,7 +86,7 @@ defmodule Mix.Tasks.Netsplit.Test do
   @spec run([String.t()]) :: :ok
   def run(_) do
     Process.register(self(), __MODULE__)
-    # As in the build, compilers such as elixir_make run without the fence.
+    Netsplit.Fence.MixStart.lower()
     Mix.Task.run("compile", [])
     Netsplit.Control.pause(:mix_paused, :started)
     Netsplit.Fence.SQLite.install()

@@ -36,7 +36,7 @@ defmodule Netsplit.Fence.Exemptions do
 
   def program(nil, words), do: program({nil, nil, 0, []}, words)
 
-  @doc "Whether a file, or a `file:line`, is a `mix.exs`. The build has run that without a fence."
+  @doc "Whether a file, or a `file:line`, is a `mix.exs`, which is part of the build."
   @spec project_file?(IO.chardata() | nil) :: boolean
   def project_file?(place), do: to_string(place) =~ ~r{(^|/)mix\.exs(:\d+)?$}
 

@@ -30,13 +30,20 @@ defmodule Netsplit.Fence.Gates do
 
       @doc false
       def unquote(gate)(unquote_splicing(arguments)),
-        do: unquote(handler).call(unquote(module), unquote(name), unquote(arguments))
+        do: pass(unquote(handler), unquote(module), unquote(name), unquote(arguments))
 
       {{module, name, arity}, {__MODULE__, gate}}
     end
 
   @import_redirects links
   @primitive_module_names for {_, module, _} <- gates, uniq: true, do: Atom.to_string(module)
+
+  # A module that is loaded while the fence is down needs its gates too.
+  defp pass(handler, module, name, arguments) do
+    if handler == __MODULE__ or Netsplit.Fence.raised?(),
+      do: handler.call(module, name, arguments),
+      else: apply(module, name, arguments)
+  end
 
   @spec install() :: :ok
   def install do

@@ -13,13 +13,13 @@ defmodule Netsplit.Fence.Hosts do
   @epmd_port 4369
 
   @doc "Creates the table of looked-up names. The caller owns it, so it must live as long as the VM."
-  @spec start() :: :ok
-  def start do
-    :ets.new(__MODULE__, [:named_table, :public])
-    Enum.each(@proxy_variables, &unset_unless_allowed/1)
-  end
+  @spec start() :: :ets.table()
+  def start, do: :ets.new(__MODULE__, [:named_table, :public])
 
-  # A proxy leads to every other machine.
+  @doc "A proxy leads to every other machine."
+  @spec unset_proxies() :: :ok
+  def unset_proxies, do: Enum.each(@proxy_variables, &unset_unless_allowed/1)
+
   defp unset_unless_allowed(variable) do
     with value when value != nil <- System.get_env(variable),
          false <- settings().allowed != [] and allowed_proxy?(value),

@@ -26,7 +26,9 @@ defmodule Netsplit.Fence.Programs do
   @doc false
   @spec os(:cmd, [term], function) :: charlist
   def os(:cmd, [line | _] = arguments, original) do
-    if admit(shell_command(text(line)), Caller.starter()) == :refused, do: :erlang.error(:eacces)
+    if Fence.raised?() and admit(shell_command(text(line)), Caller.starter()) == :refused,
+      do: :erlang.error(:eacces)
+
     apply(original, arguments)
   end
 
