@@ -14,6 +14,11 @@ const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
 /** Such a value may also be a part of an unrelated word. */
 export const isShortSecret = ({ length }: string): boolean => length < 12;
 
+export const isOrdinaryWord = (secret: string): boolean => isShortSecret(secret) && /^[A-Za-z][a-z_]*$/.test(secret);
+
+/** The ordinary words that nothing else is named after. A name, a path or an atom that has one got it from the secret. */
+let uniqueWords: ReadonlySet<string> = new Set();
+
 /** An escape or a terminal's colour may end in a letter. */
 const wordStart = String.raw`(?<![A-Za-z\d](?<!\\[nrtx]|%[\dA-F]{2}|\x1b\[[\d;]{1,16}m))`;
 
@@ -29,17 +34,18 @@ const asNumber = (digits: string): string => String.raw`(?<=[[{(,]\s{0,80}|[:=>]
 
 /**
  * Matches a secret wherever it is, and a short one as a word of its own. An ordinary word or number is left where oracles and scripts
- * read it: as a whole field, such as the scenario `deploy`, or as a name or a number.
+ * read it: as a whole field, such as the scenario `deploy`, or as a name or a number. A unique word is no name.
  */
 export function secretPattern(secret: string): RegExp {
   const text = secret.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
   if (!isShortSecret(secret)) return new RegExp(text, 'g');
-  const read = /^[A-Za-z][a-z_]*$/.test(secret) ? `${asName(text)}|${asNodeName(text)}` : /^\d{1,6}$/.test(secret) && asNumber(text);
+  const names = uniqueWords.has(secret) ? asNodeName(text) : `${asName(text)}|${asNodeName(text)}`;
+  const read = isOrdinaryWord(secret) ? names : /^\d{1,6}$/.test(secret) && asNumber(text);
   return new RegExp(String.raw`(?=${text}(?![A-Za-z\d]))${wordStart}${read ? `(?!^${text}$|${read})` : ''}${text}`, 'g');
 }
 
 let values: ReadonlySet<string> = new Set();
-let onAdded: ((added: readonly string[]) => void) | undefined;
+let onAdded: typeof addSecretValues | undefined;
 
 export function spellingsOf(value: string): readonly string[] {
   const inspected = escaped(value).replaceAll('#{', '\\#{');
@@ -48,17 +54,18 @@ export function spellingsOf(value: string): readonly string[] {
 
 /** Sets the values that are masked from now on. Each bundle has its own list, so `listener` can pass on those that are added later. */
 export function setSecretValues(initial: readonly string[], listener?: typeof onAdded): void {
-  [values, spellings, onAdded] = [new Set(), [], undefined];
+  [values, uniqueWords, spellings, onAdded] = [new Set(), new Set(), [], undefined];
   addSecretValues(initial);
   onAdded = listener;
 }
 
-export function addSecretValues(more: readonly string[]): void {
-  const added = more.filter((value) => !values.has(value));
+export function addSecretValues(more: readonly string[], areUnique = false): void {
+  const added = more.filter((value) => !(areUnique ? uniqueWords : values).has(value));
   if (added.length === 0) return;
   values = new Set([...values, ...added]);
+  if (areUnique) uniqueWords = new Set([...uniqueWords, ...added]);
   spellings = [...new Set([...values].flatMap(spellingsOf))].sort((x, y) => y.length - x.length);
-  onAdded?.(added);
+  onAdded?.(added, areUnique);
 }
 
 /** The longest come first. */

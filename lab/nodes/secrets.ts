@@ -5,7 +5,7 @@ import { parseEnv } from 'node:util';
 import { tryOrUndefined } from '../../core/text/attempt';
 import { getOrCreate } from '../../core/text/collections';
 import { decodeLossy } from '../../core/text/encoding';
-import { addSecretValues, spellingsOf } from '../../core/text/mask-values';
+import { addSecretValues, isOrdinaryWord, secretValues, spellingsOf } from '../../core/text/mask-values';
 import { isWithin } from '../../host/paths';
 import { secretValuesOf } from '../../host/secret-values';
 import type { Listing } from './listing';
@@ -38,6 +38,7 @@ export class ProjectSecrets {
   /** The files of the repository, and those that hold the default settings of dependencies. */
   readonly #publicFiles = new Set<string>();
   readonly #isPublic = new Map<string, boolean>();
+  #entries: Listing['entries'] = new Map();
 
   /** Call this before the project's code runs, since an error may quote a secret. `deps` is the folder of the fetched dependencies. */
   readFiles({ entries, ignored }: Listing, deps: string): void {
@@ -59,6 +60,8 @@ export class ProjectSecrets {
       if (isDotenv) addSecretValues(secretValuesOf(parseEnv(text)));
       else if (/^\S+\s*$|^-----BEGIN [A-Z ]*PRIVATE KEY/.test(text)) addSecretValues(secretValuesOf({ [name.replace(/\W/g, '_')]: text }));
     }
+    this.#entries = entries;
+    this.#markUniqueWords();
   }
 
   /** A configured value counts unless only the repository has it, as with the made-up ones of `config/test.exs`. */
@@ -70,7 +73,14 @@ export class ProjectSecrets {
       // A heredoc has its lines with an indentation.
       const isPrivate = (value: string) => isIn(sources, value) || !value.split('\n').every((line) => this.#isInRepository(line.trim()));
       addSecretValues([...secretValuesOf(variables), ...named.filter(isPrivate)]);
+      this.#markUniqueWords();
     });
+  }
+
+  /** A word that the project's code or paths have is left in names, since masking it there would spoil them, and give it away. */
+  #markUniqueWords(): void {
+    const isUnique = (word: string) => !this.#entries.keys().some((file) => file.includes(word)) && !this.#isInRepository(word);
+    addSecretValues(secretValues().filter(isOrdinaryWord).filter(isUnique), true);
   }
 
   /** Reads the scripts first, since they have nearly all settings. */

@@ -83,6 +83,23 @@ test('the error of a failed boot masks it, also as an event', async () => {
   for (const text of [stdout, stderr]) assertMasked(text);
 });
 
+test('a secret that is an ordinary word is masked in an atom, a name and a path, unless the project has that word', async () => {
+  const project = writeProject({
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'lib/shop.ex': `defmodule Shop do
+  def start(_, _) do
+    [a, b] = Enum.map(~w(A_PASSWORD B_PASSWORD), &System.fetch_env!/1)
+    raise "no :#{a}, my_#{a} or /srv/#{a}/a; #{b} in #{inspect(:garden_gate)}"
+  end
+end
+`,
+  });
+  const { status, stderr } = await startRace(project, ['--call', 'Shop.start(1, 2)'], { A_PASSWORD: 'sunshine', B_PASSWORD: 'garden' })
+    .ended;
+  assert.equal(status, 2);
+  assert.ok(stderr.includes('no :***, my_*** or /srv/***/a; *** in :garden_gate'), stderr);
+});
+
 const flags = ['--observe', 'Agent.get(Shop, & &1)', '--nodes', '1', '--no-crashes', '--save', '--reveal-race-files'];
 
 test('a race that passes with a stand-in is not saved, also with the flag that the editor passes', async () => {
