@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { drill } from '../../cli/src/commands/drill';
+import { withoutSignature } from '../../cli/src/files/earlier-output';
 import { drillFileOf } from '../../lab/drill/saved/drill-file';
 import { directory, fixture, fixtures, inProcess, netsplit, read, write } from './netsplit';
 import { validSarif } from './sarif';
@@ -315,7 +316,7 @@ test('a report written with --output-file matches stdout, including the next ste
   const cwd = fixture(t, 'drill');
   const { stdout } = await run(cwd, [...briefRenderArgs, '--output-file', 'pretty:out.txt']);
   assert.match(stdout, /After your fix, run the drill again\.\n$/);
-  assert.equal(read(cwd, 'out.txt'), stdout);
+  assert.equal(withoutSignature(read(cwd, 'out.txt')), stdout);
 });
 
 test('a saved --always drill is titled by its kind', () => {

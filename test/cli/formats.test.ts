@@ -6,6 +6,7 @@ import test from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
+import { withoutSignature } from '../../cli/src/files/earlier-output';
 import { rules } from '../../core/rules/index';
 import { bundle, directory, elapsedSource, fixableSource, fixedElapsedSource, fixture, fixtures, netsplit, read } from './netsplit';
 import { validSarif } from './sarif';
@@ -35,7 +36,7 @@ test('pretty: info and hints take one line without --verbose or a named file, an
   );
   assert.deepEqual(inFull(project), ['c.ex', 'a.ex']);
   assert.match(project, /\n\n1 error, 1 warning, 2 info, 1 hint in 5 files.+\n$/);
-  assert.equal(read(cwd, 'out.txt'), project);
+  assert.equal(withoutSignature(read(cwd, 'out.txt')), project);
 
   const verbose = await check('pretty', '--verbose');
   assert.deepEqual(inFull(verbose), ['d.ex', 'b.ex', 'e.ex', 'c.ex', 'a.ex']);

@@ -7,6 +7,7 @@ import { cpSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
+import { isReport, withoutSignature } from '../../cli/src/files/earlier-output';
 import { formatNames } from '../../cli/src/format/formats';
 import { commandOfRule } from '../../cli/src/options/rule-commands';
 import { mergedRules } from '../../core/lint/rule-ids';
@@ -134,11 +135,13 @@ test('--output-file replaces the report of each command and format, with and wit
     assert.doesNotMatch((await run(name, `${args} ${files}`, cwd)).stderr, /does not replace/, `before ${name} ${args}`);
     for (const format of ['pretty', 'markdown']) {
       const report = read(cwd, `${format}.out`);
+      assert.match(report, format === 'markdown' ? /\n<!-- Written by Netsplit .+ -->\n$/ : /\nWritten by Netsplit .+\n$/);
       // Earlier releases wrote no such line, so their reports must be recognised without it wherever the form is certain.
       if (format === 'markdown' || name === 'check' || /^\S+(?: certain)?\[/.test(report))
-        assert.doesNotMatch(report, /Written by Netsplit/, `${name} ${args}`);
+        assert.ok(isReport(withoutSignature(report).trim()), `${name} ${args}`);
       const lines = report.split('\n');
       const inside = ['Ask Ana.', '\n  Ask Ana.\n'].map((note) => lines.toSpliced(2, 0, note).join('\n'));
+      inside.push(report.replace('\n', ' Ask Ana.\n'));
       for (const edited of [`${report}Ask Ana.\n`, `${report}\nAsk Ana.\n`, `Ask Ana.\n\n${report}`, ...inside]) {
         write(cwd, { 'notes.out': edited });
         assert.match((await run('check', 'clean --output-file json:notes.out', cwd)).stderr, /does not replace/, edited);
@@ -171,7 +174,7 @@ for (const { name, args, rule, place } of reports) {
     assert.match(found.stderr, /^\d errors?[,. ]/);
     for (const format of formatNames) assert.ok(read(cwd, `out.${format}`).includes(rule), format);
     assert.equal(read(cwd, 'out.text'), read(cwd, 'out.pretty'));
-    assert.match(read(cwd, 'out.pretty'), /\n\d errors?[,. ].+\n$/);
+    assert.match(withoutSignature(read(cwd, 'out.pretty')), /\n\d errors?[,. ].+\n$/);
     validSarif(read(cwd, 'out.sarif'));
     const { version, findings, summary } = JSON.parse(read(cwd, 'out.json'));
     assert.deepEqual([version, findings.length], [1, summary.error + summary.warning + summary.info + summary.hint]);

@@ -1,14 +1,21 @@
 /** Recognises what the output flags write, in this release and in earlier ones, so that they replace nothing else. */
 import { createHash } from 'node:crypto';
-import { isMarkdownReport, isPrettyReport, severity, startsWithFinding } from './unsigned-report';
+import { isMarkdownReport, isPrettyReport, severity } from './unsigned-report';
 
 /** The checksum shows that nothing was added or changed. It ignores white space, which git or an editor may change. */
 const signatureOf = (report: string): string =>
   `Written by Netsplit (${createHash('sha256').update(report.replace(/\s/g, '').toWellFormed()).digest('hex').slice(0, 8)}).`;
 
-export const withoutSignature = (text: string): string => text.replace(/\nWritten by Netsplit \([\da-f]{8}\)\.\n?$/, '');
+/** In Markdown, the signature is a comment. */
+const signatureLine = /\n(?:<!-- )?(Written by Netsplit \([\da-f]{8}\)\.)(?: -->)?\n?$/;
 
-const isSigned = (text: string): boolean => text.endsWith(`\n${signatureOf(withoutSignature(text))}`);
+export const withoutSignature = (text: string): string => text.replace(signatureLine, '');
+
+const isSigned = (text: string): boolean => signatureLine.exec(text)?.[1] === signatureOf(withoutSignature(text));
+
+/** Returns a report in prose with its signature. The form alone does not show a note that continues a message. */
+export const signed = (report: string, format: 'pretty' | 'markdown'): string =>
+  `${report}\n${format === 'markdown' ? `<!-- ${signatureOf(report)} -->` : signatureOf(report)}\n`;
 
 /** `concise`, `github` and `jsonl`. */
 const findingLine = new RegExp(
@@ -32,13 +39,6 @@ export function isReport(text: string): boolean {
     isMarkdownReport(text) ||
     isPrettyReport(text)
   );
-}
-
-/** Returns a report in prose in a form that the next run will replace. Several lines without a finding are always signed. */
-export function recognisable(report: string): string {
-  const text = report.trim();
-  const hasOwnForm = isMarkdownReport(text) || ((startsWithFinding(text) || !text.includes('\n')) && isReport(text));
-  return hasOwnForm ? report : `${report}\n${signatureOf(report)}\n`;
 }
 
 export const isHistory = (text: string): boolean => /^\{\s*"format":\s*"netsplit-drill-history"/.test(text);

@@ -1,4 +1,7 @@
-/** Recognises a `pretty` or `markdown` report by its form. Each line must have its place in that form, or it may be somebody's note. */
+/**
+ * Recognises a `pretty` or `markdown` report without a signature, such as redirected output or a file of 0.8.0, by its form. Each line must
+ * have its place in that form, or it may be somebody's note.
+ */
 
 const count = String.raw`[\d,]+`;
 export const severity = '(?:error|warning|info|hint)';
@@ -97,8 +100,6 @@ const onlyLine = whole(line(`(?=No findings)${checkSummary}`, `${noCause}.*`));
 const conclusionLine = whole(line(checkSummary, conclusion));
 
 const paragraphsOf = (text: string): readonly string[] => text.split('\n\n').map((paragraph) => `${paragraph}\n`);
-
-export const startsWithFinding = (text: string): boolean => /^(?:1\. )?\w+\[[\w-]+\][: ]/.test(text);
 
 /** `text` is trimmed, and has line feeds. */
 export function isPrettyReport(text: string): boolean {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Severity } from '../../../core/lint/rule';
 import { writeFile } from '../../../host/atomic-write';
 import { Failure } from '../failure';
-import { recognisable } from '../files/earlier-output';
+import { signed } from '../files/earlier-output';
 import { type FormatName, formatNames } from '../format/formats';
 import { asFormat, choiceOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
 import { checkOutputFiles, outputNameByFlag, writeOrFail } from '../options/output-paths';
@@ -62,7 +62,7 @@ function coveredPaths({ has, positionals, value }: ParsedArguments): readonly st
 /** Writes the files of `--output-file`. */
 export function writeOutputs(options: ReportOptions, host: Host, textOf: (format: FormatName) => string): void {
   for (const { format, path: file } of options.outputs) {
-    const text = format === 'pretty' || format === 'markdown' ? recognisable(textOf(format)) : textOf(format);
+    const text = format === 'pretty' || format === 'markdown' ? signed(textOf(format), format) : textOf(format);
     writeOrFail(outputNameByFlag['output-file'], file, host.cwd, () => writeFile(file, text, 'anything', host.cwd));
   }
 }
