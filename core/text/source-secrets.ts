@@ -78,8 +78,7 @@ const isElixir = (path: string): boolean => /\.(?:exs?|[hl]eex)$/.test(path);
 function isReference(text: string, path: string, { start, end }: Range, name = ''): boolean {
   const value = text.slice(start, end);
   if (notLiteral.test(value)) return true;
-  if (!isElixir(path))
-    return value.startsWith('$') || (/^(?:[sS]ecret(?:s?|[A-Za-z]*Key)|SECRETS?)$/.test(name) && variableName.test(value));
+  if (!isElixir(path)) return value.startsWith('$') || (/^[sS]ecret(?:s?|[A-Za-z]*Key)$/.test(name) && variableName.test(value));
   const isAtom = /:"?$/.test(text.slice(Math.max(0, start - 2), start));
   return /^\$(?:\(|[A-Z_][A-Z\d_]*\b|\d+(?![\w$]))/.test(value) || (!isAtom && variableName.test(value));
 }

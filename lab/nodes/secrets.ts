@@ -24,6 +24,9 @@ const dotenvName = /^\.env(?:rc)?(?:[._-]|$)|\.env$/;
 const exampleName = /example|sample|template|\.dist$/;
 const defaultsName = /^mix\.exs$|\.app\.src$/;
 
+/** They are in the paths and modules that reports name. */
+const ownNames = ['netsplit', 'Netsplit'];
+
 /** A larger file is an asset or a log. */
 const maxFileBytes = 64 * 1024;
 
@@ -38,6 +41,7 @@ export class ProjectSecrets {
   /** The files of the repository, and those that hold the default settings of dependencies. */
   readonly #publicFiles = new Set<string>();
   readonly #isPublic = new Map<string, boolean>();
+  readonly #isUnique = new Map<string, boolean>();
   #entries: Listing['entries'] = new Map();
 
   /** Call this before the project's code runs, since an error may quote a secret. `deps` is the folder of the fetched dependencies. */
@@ -79,7 +83,12 @@ export class ProjectSecrets {
 
   /** A word that the project's code or paths have is left in names, since masking it there would spoil them, and give it away. */
   #markUniqueWords(): void {
-    const isUnique = (word: string) => !this.#entries.keys().some((file) => file.includes(word)) && !this.#isInRepository(word);
+    const isUnique = (word: string) =>
+      getOrCreate(this.#isUnique, word, () => {
+        const whole = new RegExp(String.raw`(?<![A-Za-z\d])${word}(?![A-Za-z\d])`);
+        const paths = [...ownNames, ...this.#entries.keys()];
+        return !paths.some((file) => whole.test(file)) && !this.#publicFiles.values().some((file) => whole.test(textOf(file)));
+      });
     addSecretValues(secretValues().filter(isOrdinaryWord).filter(isUnique), true);
   }
 

@@ -88,16 +88,17 @@ test('a secret that is an ordinary word is masked in an atom, a name and a path,
     'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
     'lib/shop.ex': `defmodule Shop do
   def start(_, _) do
-    [a, b] = Enum.map(~w(A_PASSWORD B_PASSWORD), &System.fetch_env!/1)
-    raise "no :#{a}, my_#{a} or /srv/#{a}/a; #{b} in #{inspect(:garden_gate)}"
+    # Not the sunshines
+    [a, b, c] = Enum.map(~w(A_PASSWORD B_PASSWORD C_PASSWORD), &System.fetch_env!/1)
+    raise "no :#{a}, my_#{a} or /srv/#{a}/a; #{b} in #{inspect(:garden_gate)}; test/#{c}/a"
   end
 end
 `,
   });
-  const { status, stderr } = await startRace(project, ['--call', 'Shop.start(1, 2)'], { A_PASSWORD: 'sunshine', B_PASSWORD: 'garden' })
-    .ended;
+  const passwords = { A_PASSWORD: 'sunshine', B_PASSWORD: 'garden', C_PASSWORD: 'netsplit' };
+  const { status, stderr } = await startRace(project, ['--call', 'Shop.start(1, 2)'], passwords).ended;
   assert.equal(status, 2);
-  assert.ok(stderr.includes('no :***, my_*** or /srv/***/a; *** in :garden_gate'), stderr);
+  assert.ok(stderr.includes('no :***, my_*** or /srv/***/a; *** in :garden_gate; test/netsplit/a'), stderr);
 });
 
 const flags = ['--observe', 'Agent.get(Shop, & &1)', '--nodes', '1', '--no-crashes', '--save', '--reveal-race-files'];

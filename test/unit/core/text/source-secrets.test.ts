@@ -143,7 +143,7 @@ test('a secret that looks like a variable is hidden where none can stand', () =>
   assertHides('MY_SECRET_COOKIE', 'rel/vm.args.eex', ['-setcookie §']);
   assertHides('MY_SECRET_COOKIE', 'rel/env.sh.eex', ['export RELEASE_COOKIE=§', 'export RELEASE_COOKIE="§"']);
   assertHides('MY_SECRET_COOKIE', 'a.ex', ['Node.set_cookie(:§)', 'cookie: :"§"']);
-  assertHides('MY_PROD_KEY_2024', '.env', ['SECRET_KEY=§']);
+  assertHides('MY_PROD_KEY_2024', '.env', ['SECRET_KEY=§', 'SECRET=§']);
   assertHides('$ecret123', 'a.ex', ['password: "§"']);
   for (const [line, path] of [
     ['password: "SMTP_PASSWORD"', 'a.ex'],
