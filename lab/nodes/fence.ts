@@ -8,12 +8,12 @@ import { capitalize } from '../../core/text/words';
 import { allowFlagOf, type BlockedAccess, blockedAccessAdvice, blockedAccessText } from '../history/fence';
 import type { Command } from './child';
 import { remove } from './directories';
+import type { Layout } from './layout';
 import type { Permissions } from './permissions';
-import type { Project } from './project';
 import { encodeTerm, event, request } from './protocol';
 import { type Run, ServerReached } from './run';
+import type { Toolchain } from './toolchain';
 import type { Vm } from './vm';
-import type { WorkingCopy } from './working-copy';
 
 /**
  * For each target, the most accesses that any one node made before the fence closed. A target is text such as `connect to 127.0.0.1:6379`.
@@ -25,6 +25,12 @@ interface Settings extends Permissions {
   /** Where the VM lists the sockets on which it listens. */
   readonly listeners: string;
   readonly isMachineOpen: boolean;
+}
+
+/** What the fence needs of a project. */
+interface Build {
+  readonly mixEnv: string;
+  readonly toolchain: Toolchain;
 }
 
 interface Strictness {
@@ -96,7 +102,12 @@ export class Fence {
   }
 
   /** Installs the default fence in a VM. Call it before the VM loads the configuration. */
-  async enclose(project: Project, label: string, vm: Vm, { tree, temporary }: Pick<WorkingCopy, 'temporary' | 'tree'>): Promise<void> {
+  async enclose(
+    project: Build & { readonly cache: string },
+    label: string,
+    vm: Vm,
+    { tree, temporary }: Readonly<Record<'temporary' | 'tree', string>>,
+  ): Promise<void> {
     const settings = this.#settings(project, [tree, project.cache]);
     this.#watch(label, vm, settings);
     await vm.call(install, { ...settings, temporary });
@@ -104,14 +115,14 @@ export class Fence {
   }
 
   /** Starts a Mix task, which is fenced from its start until it compiles. See `Netsplit.Fence.MixStart`. */
-  startMix(location: Pick<Project, 'layout' | 'mixEnv' | 'toolchain'>, label: string, command: Command): Vm {
+  startMix(location: Build & { readonly layout: Layout }, label: string, command: Command): Vm {
     const settings = this.#settings(location, [location.layout.mirror]);
     const vm = this.run.startVm(label, { ...command, env: { ...command.env, NETSPLIT_FENCE: encodeTerm(settings).toString('base64') } });
     vm.on(loweredEvent, this.#watch(label, vm, settings));
     return vm;
   }
 
-  #settings({ mixEnv, toolchain }: Pick<Project, 'mixEnv' | 'toolchain'>, writable: readonly string[]): Settings {
+  #settings({ mixEnv, toolchain }: Build, writable: readonly string[]): Settings {
     const { run } = this;
     const listeners = mkdtempSync(path.join(run.sharedDirectory('listeners'), 'vm-'));
     return {
