@@ -18,7 +18,8 @@ drill "a node that was joined by hand waits for its copy" do
     on(:c, :mnesia.start(), timeout: "60s")
     assert on(:c, :mnesia.change_config(:extra_db_nodes, [a]), timeout: "60s") == {:ok, [a]}
     wait_until(on(:c, inspect(:sys.get_state(Thing.Heal))) =~ "waits for thing")
-    on(:c, :sys.suspend(Thing.Heal))
+    # That check may have begun before the join, and so have saved nothing.
+    on(:c, check_and_suspend())
     restart_alone()
   end
 end
@@ -65,6 +66,11 @@ def lose_disk do
   # A table cannot be copied while a transaction has a write lock in it.
   on(:a, spawn(fn -> :mnesia.transaction(fn -> hold_lock() end) end))
   wait_until(on(:b, length(:mnesia.system_info(:held_locks))) == 2)
+end
+
+def check_and_suspend do
+  send(Thing.Heal, :tick)
+  :sys.suspend(Thing.Heal, 60_000)
 end
 
 def hold_lock do
