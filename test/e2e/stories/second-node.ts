@@ -92,6 +92,8 @@ step('with a listing, the preview shows a conflict, which has a quick fix after 
   replaceIn(folder, 'lib/rooms/room_live.ex', ['name: name,', 'name: name, rooms: Room.count(),']);
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.page.getByRole('tab', { name: /^room\.ex/ }).click();
+  // The editor can miss the second of two quick changes on disk.
+  await workbench.run('File: Revert File');
   await workbench.line('def count').waitFor();
   await workbench.caretAt(workbench.line('GenServer.start_link').getByText('via'));
   await workbench.quickFix('Register it once in the cluster');
